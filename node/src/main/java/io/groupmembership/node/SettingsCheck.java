@@ -22,8 +22,8 @@ final class SettingsCheck {
     }
 
     private static void formatLevel(int level) {
-        if (level < FormatLevel.LEASES.number() || level > FormatLevel.LATEST.number()) {
-            throw new IdentityException("gm.max-format-level must be " + FormatLevel.LEASES.number() + " to "
+        if (level < FormatLevel.LEVEL_1.number() || level > FormatLevel.LATEST.number()) {
+            throw new IdentityException("gm.max-format-level must be " + FormatLevel.LEVEL_1.number() + " to "
                     + FormatLevel.LATEST.number() + ", the levels that this release knows, not " + level);
         }
     }

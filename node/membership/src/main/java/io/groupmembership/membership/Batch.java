@@ -12,4 +12,4 @@ import java.util.List;
  * @param sequence counts the batches of this origin
  * @param lowestPending all batches of this origin below this are done: their results can be dropped
  */
-public record Batch(long origin, long sequence, long lowestPending, List<Request> requests) {}
+public record Batch(long origin, long sequence, long lowestPending, List<CommandRequest> requests) {}

@@ -7,39 +7,39 @@ import java.util.Map;
 
 /** Says what a change did, in one short line for people: "worker-1 was drained; worker-2 leads". */
 public final class ChangeSummary {
-    private static final int NAMED = 3;
+    private static final int MAX_NAMES = 3;
 
     private ChangeSummary() {}
 
     /** Bad news comes first. Empty if the change has no members, and the lead has not moved. */
     public static String of(ViewChange change) {
-        Map<Happening, List<Member>> members = new EnumMap<>(Happening.class);
-        change.left().forEach(gone -> add(members, Happening.of(gone.reason()), gone.member()));
-        change.joined().forEach(member -> add(members, Happening.JOINED, member));
+        Map<MemberChangeType, List<Member>> members = new EnumMap<>(MemberChangeType.class);
+        change.left().forEach(gone -> add(members, MemberChangeType.of(gone.reason()), gone.member()));
+        change.joined().forEach(member -> add(members, MemberChangeType.JOINED, member));
         change.amended().forEach(member -> add(members, amendment(change, member), member));
         List<String> parts = new ArrayList<>();
-        members.forEach((what, whom) -> parts.add(names(whom) + " " + what.words(whom.size())));
-        if (change.news().leadMoved()) {
+        members.forEach((type, affected) -> parts.add(names(affected) + " " + type.phrase(affected.size())));
+        if (change.details().leadMoved()) {
             parts.add(change.leader().orElse("nobody") + " leads");
         }
         return String.join("; ", parts);
     }
 
-    private static void add(Map<Happening, List<Member>> members, Happening what, Member member) {
-        members.computeIfAbsent(what, _ -> new ArrayList<>()).add(member);
+    private static void add(Map<MemberChangeType, List<Member>> members, MemberChangeType type, Member member) {
+        members.computeIfAbsent(type, _ -> new ArrayList<>()).add(member);
     }
 
-    private static Happening amendment(ViewChange change, Member member) {
-        Happening unknown = member.eligibility().drained()
-                ? Happening.IS_DRAINED
-                : member.eligibility().unready() ? Happening.IS_NOT_READY : Happening.IS_READY;
-        return change.news().amendments().getOrDefault(member.incarnation(), unknown);
+    private static MemberChangeType amendment(ViewChange change, Member member) {
+        MemberChangeType unknown = member.eligibility().drained()
+                ? MemberChangeType.IS_DRAINED
+                : member.eligibility().unready() ? MemberChangeType.IS_NOT_READY : MemberChangeType.IS_READY;
+        return change.details().amendments().getOrDefault(member.incarnation(), unknown);
     }
 
     private static String names(List<Member> members) {
         List<String> names = new ArrayList<>();
-        members.stream().limit(NAMED).forEach(member -> names.add(member.memberId()));
-        String last = members.size() > NAMED ? members.size() - NAMED + " more" : names.removeLast();
+        members.stream().limit(MAX_NAMES).forEach(member -> names.add(member.memberId()));
+        String last = members.size() > MAX_NAMES ? members.size() - MAX_NAMES + " more" : names.removeLast();
         return names.isEmpty() ? last : String.join(", ", names) + " and " + last;
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.List;
@@ -48,10 +49,10 @@ public sealed interface Command {
     record Withdraw(GroupKey group, String memberId, UUID instance) implements Command {}
 
     /** A cut: memberships that end together, with one new view for each of their groups. */
-    record Remove(List<Target> targets) implements Command {}
+    record Remove(List<Removal> targets) implements Command {}
 
     /** Skipped if the member has another incarnation or assignment epoch by now. */
-    record Target(
+    record Removal(
             GroupKey group,
             String memberId,
             long incarnation,
@@ -63,13 +64,13 @@ public sealed interface Command {
      * Revokes members that two of their three seats don't hear, with the reason {@code CRASHED}. An earlier revocation
      * stays as it is.
      */
-    record Condemn(List<Condemned> members) implements Command {
+    record RevokeSuspected(List<SuspectedMember> members) implements Command {
         /** So many fit into a log entry, whatever their names. */
         public static final int MAX_MEMBERS = 10_000;
     }
 
     /** Skipped if the member has another incarnation by now, or only one seat. */
-    record Condemned(GroupKey group, String memberId, long incarnation) {}
+    record SuspectedMember(GroupKey group, String memberId, long incarnation) {}
 
     /** Sets a group's policy. */
     record PutPolicy(GroupKey group, GroupPolicy policy) implements Command {}
@@ -77,9 +78,9 @@ public sealed interface Command {
     /**
      * Sets limits of namespaces.
      *
-     * @param whole whether these replace all others
+     * @param replacesAll whether these replace all others
      */
-    record PutLimits(boolean whole, List<LimitSetting> settings) implements Command {}
+    record PutLimits(boolean replacesAll, List<NamespaceLimitSetting> settings) implements Command {}
 
     /**
      * One step in deleting a namespace's data. Repeat it until the namespace is unknown.
@@ -116,10 +117,10 @@ public sealed interface Command {
     record PutShards(GroupKey group, int count) implements Command {}
 
     /** Grants free shards to their heirs, and recalls the others for them. Safe whatever it says. */
-    record MoveShards(GroupKey group, List<Move> moves) implements Command {}
+    record MoveShards(GroupKey group, List<ShardMove> moves) implements Command {}
 
-    /** @param heir an incarnation; skipped unless that member can get shards */
-    record Move(long heir, List<Integer> shards) {}
+    /** @param transferee an incarnation; skipped unless that member can get shards */
+    record ShardMove(long transferee, List<Integer> shards) {}
 
     /**
      * Sent by a member's agent.
@@ -240,8 +241,8 @@ public sealed interface Command {
         /** All of its metadata. */
         record Described(Map<String, String> metadata) implements Amendment {}
 
-        /** Changes nothing, but needs {@link FormatLevel#KEEPING}: only then do a kept member's changes outlast it. */
-        record Lasting() implements Amendment {}
+        /** Changes nothing, but needs {@link FormatLevel#LEVEL_4}: only then do a kept member's changes outlast it. */
+        record SurvivesRejoin() implements Amendment {}
 
         /** Every later member with its id joins drained, until a drain is undone. The member may be absent. */
         record KeepsDrain() implements Amendment {}
@@ -254,7 +255,7 @@ public sealed interface Command {
      * @param provenIncarnation the highest that the survivor knew to be committed. Later joins in its log may never
      *     have been committed: the lost majority may have given the same incarnations to others
      * @param renewsTokens whether members with a lease must join again, and the others get new orders. False only in
-     *     the form that nodes below {@link FormatLevel#TOKENS} can read
+     *     the form that nodes below {@link FormatLevel#LEVEL_3} can read
      */
     record Recover(long recoveryEpoch, long provenIncarnation, boolean renewsTokens) implements Command {
         /** The numbers of all epochs then stay below 2^53, which every JSON reader can hold. */

@@ -5,59 +5,59 @@ import java.util.Set;
 /**
  * Receives a command's changes, in order. Must return at once and not call back.
  *
- * <p>A node passes them on only after the whole entry ({@link RecordedEvents}), when the state includes later commands.
+ * <p>A node passes them on only after the whole entry ({@link EventBuffer}), when the state includes later commands.
  * So each event carries all that must be as of its own command.
  */
 public interface EventSink {
     /** Ignores all changes. */
     EventSink NONE = new EventSink() {};
 
-    default void viewChanged(ViewChange change) {}
+    default void onViewChanged(ViewChange change) {}
 
     /**
      * A member has joined, or has a new assignment epoch.
      *
      * @param policy of its group at that moment. With a later, shorter one, a new monitor would not wait long enough
      */
-    default void assigned(GroupKey group, Member member, GroupPolicy policy) {}
+    default void onAssigned(GroupKey group, Member member, GroupPolicy policy) {}
 
     /** A membership will end when its lease expires, or its successor has changed. */
-    default void revoked(GroupKey group, Member member, GroupPolicy policy) {}
+    default void onRevoked(GroupKey group, Member member, GroupPolicy policy) {}
 
     /** A node's beat was committed. Called after the changes that it caused. */
-    default void ticked(String nodeId, long nonce) {}
+    default void onBeatApplied(String nodeId, long nonce) {}
 
-    default void gone(GroupKey group, Member member) {}
+    default void onRemoved(GroupKey group, Member member) {}
 
     /**
      * A group without members was deleted, or dropped to make room for another. If it is created again, its view numbers continue
      * from a higher one.
      */
-    default void groupForgotten(GroupKey group) {}
+    default void onGroupDropped(GroupKey group) {}
 
     /**
      * The shards of a group have changed, or the members that can get some.
      *
      * @param incarnations of the members whose own lists have changed
      */
-    default void shardsChanged(GroupKey group, Set<Long> incarnations) {}
+    default void onShardsChanged(GroupKey group, Set<Long> incarnations) {}
 
     /**
      * The {@code OwnState} of these members has changed in more than the view's number. That of a member that has left
-     * is only reported by {@link #gone}.
+     * is only reported by {@link #onRemoved}.
      *
      * @param position of the log entry, as in {@link ViewChange}
      */
-    default void concerned(GroupKey group, Set<Long> incarnations, long position) {}
+    default void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {}
 
-    default void policyChanged(GroupKey group, GroupPolicy policy) {}
+    default void onPolicyChanged(GroupKey group, GroupPolicy policy) {}
 
     /**
      * A node is new, has a new address or process, or has become live or down. Called before members move to or from
      * it, so it has its previous number of members.
      */
-    default void nodeChanged(NodeRecord node) {}
+    default void onNodeChanged(NodeRecord node) {}
 
     /** The cluster was recovered by force: views, versions and positions continue from much higher numbers. */
-    default void recovered() {}
+    default void onRecovered() {}
 }

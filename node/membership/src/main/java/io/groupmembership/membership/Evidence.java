@@ -39,14 +39,14 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
         TreeMap<String, Long> figures = new TreeMap<>();
         new TreeMap<>(given).forEach((name, figure) -> {
             if (figures.size() < MAX_FIGURES) {
-                figures.put(cut(name), figure);
+                figures.put(truncate(name), figure);
             }
         });
         return Collections.unmodifiableMap(figures);
     }
 
     /** Texts are shared: after a mass failure, the leader holds the same few for every member. */
-    private static String cut(String text) {
+    private static String truncate(String text) {
         if (text.length() <= MAX_TEXT) {
             return text.intern();
         }
@@ -57,9 +57,9 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
     /** One attempt: the node, the path, and the result. */
     public record Probe(String by, String path, String result) {
         public Probe {
-            by = cut(by);
-            path = cut(path);
-            result = cut(result);
+            by = truncate(by);
+            path = truncate(path);
+            result = truncate(result);
         }
     }
 
@@ -76,7 +76,7 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
     }
 
     /** The number of probes and figures. */
-    public int items() {
+    public int itemCount() {
         return probes.size() + monitorHealth.size();
     }
 }

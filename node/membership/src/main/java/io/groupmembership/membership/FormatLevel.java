@@ -1,5 +1,6 @@
 package io.groupmembership.membership;
 
+import io.groupmembership.membership.kv.KvCondition;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -12,29 +13,29 @@ import java.util.OptionalLong;
  */
 public enum FormatLevel {
     /** Joins, leaves, leases and keys. */
-    LEASES(1, 2),
+    LEVEL_1(1, 2),
     /** Members can be changed in place. */
-    AMENDMENTS(2, 3),
+    LEVEL_2(2, 3),
     /** A request to give up the lead names its token, and a forced recovery renews all tokens. */
-    TOKENS(3, 4),
+    LEVEL_3(3, 4),
     /** The state itself keeps members, with their changes, and a group can be deleted. */
-    KEEPING(4, 5),
+    LEVEL_4(4, 5),
     /** Writes can be conditional on a leader's token, a member can stand by, and a pod needs no agent. */
-    CONDITIONS(5, 6),
+    LEVEL_5(5, 6),
     /** Members with a short lease have three seats. */
-    SEATS(6, 7),
+    LEVEL_6(6, 7),
 
     /** Groups have shards. */
-    SHARDS(7, 8),
+    LEVEL_7(7, 8),
     /**
      * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
      * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and
      * which shards fail. The lead can be moved, drains can last, and groups can outlast outages.
      */
-    SEAT_MOVES(8, 9);
+    LEVEL_8(8, 9);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = SEAT_MOVES;
+    public static final FormatLevel LATEST = LEVEL_8;
 
     /** No client can name this group, so it never exists. */
     private static final GroupKey NO_GROUP = new GroupKey("_", "_");
@@ -50,31 +51,31 @@ public enum FormatLevel {
     /** The lowest level whose nodes can read this command. */
     public static FormatLevel of(Command command) {
         return switch (command) {
-            case Command.Amend amend when amend.keepsDrain() -> SEAT_MOVES;
-            case Command.Amend amend when has(amend, Command.Amendment.Lasting.class) -> KEEPING;
-            case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? TOKENS : AMENDMENTS;
+            case Command.Amend amend when amend.keepsDrain() -> LEVEL_8;
+            case Command.Amend amend when has(amend, Command.Amendment.SurvivesRejoin.class) -> LEVEL_4;
+            case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? LEVEL_3 : LEVEL_2;
             case Command.Join join
             when join.joiners().stream()
                     .anyMatch(joiner ->
-                            joiner.spec().runsWhileLeader() || joiner.spec().joinsDrained()) -> SEAT_MOVES;
+                            joiner.spec().runsWhileLeader() || joiner.spec().joinsDrained()) -> LEVEL_8;
             case Command.Join join
             when join.joiners().stream()
                     .anyMatch(
-                            joiner -> joiner.spec().standsBy() || joiner.spec().isPodWithoutAgent()) -> CONDITIONS;
-            case Command.Join join when join.joiners().stream().anyMatch(Command.Joiner::keep) -> KEEPING;
+                            joiner -> joiner.spec().standsBy() || joiner.spec().isPodWithoutAgent()) -> LEVEL_5;
+            case Command.Join join when join.joiners().stream().anyMatch(Command.Joiner::keep) -> LEVEL_4;
             case Command.Join join ->
-                join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? AMENDMENTS : LEASES;
-            case Command.IfLeader _ -> CONDITIONS;
+                join.joiners().stream().anyMatch(joiner -> joiner.spec().leadsWhenReady()) ? LEVEL_2 : LEVEL_1;
+            case Command.IfLeader _ -> LEVEL_5;
             case Command.PutPolicy put
-            when put.policy().preempts() || put.policy().outlasts() -> SEAT_MOVES;
-            case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEASES : SEATS;
-            case Command.Condemn _ -> SEATS;
-            case Command.MoveSeats _, Command.MoveLead _, Command.PutLimits _, Command.DeleteNamespace _ -> SEAT_MOVES;
-            case Command.PutShards _, Command.MoveShards _, Command.IfOwner _ -> SHARDS;
-            case Command.ReportShards report -> report.failures().isPresent() ? SEAT_MOVES : SHARDS;
-            case Command.Rejoin _, Command.DeleteGroup _ -> KEEPING;
-            case Command.Recover recover -> recover.renewsTokens() ? TOKENS : LEASES;
-            case Command.Leave leave -> leave.evidence().equals(Evidence.NONE) ? LEASES : SEAT_MOVES;
+            when put.policy().preempts() || put.policy().outlasts() -> LEVEL_8;
+            case Command.PutPolicy put -> put.policy().seats() == GroupPolicy.Seats.ONE ? LEVEL_1 : LEVEL_6;
+            case Command.RevokeSuspected _ -> LEVEL_6;
+            case Command.MoveSeats _, Command.MoveLead _, Command.PutLimits _, Command.DeleteNamespace _ -> LEVEL_8;
+            case Command.PutShards _, Command.MoveShards _, Command.IfOwner _ -> LEVEL_7;
+            case Command.ReportShards report -> report.failures().isPresent() ? LEVEL_8 : LEVEL_7;
+            case Command.Rejoin _, Command.DeleteGroup _ -> LEVEL_4;
+            case Command.Recover recover -> recover.renewsTokens() ? LEVEL_3 : LEVEL_1;
+            case Command.Leave leave -> leave.evidence().equals(Evidence.NONE) ? LEVEL_1 : LEVEL_8;
             // no default, so that a new command can't reach older nodes by mistake
             case Command.Withdraw _,
                     Command.Remove _,
@@ -84,7 +85,7 @@ public enum FormatLevel {
                     Command.NodeUp _,
                     Command.NodeDown _,
                     Command.Tick _,
-                    Command.Assign _ -> LEASES;
+                    Command.Assign _ -> LEVEL_1;
         };
     }
 
@@ -95,18 +96,18 @@ public enum FormatLevel {
     /** A command whose only effect is that the cluster reaches this level. Every node that knows the level reads it. */
     public Command raisingCommand() {
         return switch (this) {
-            case LEASES -> new Command.Remove(List.of());
-            case AMENDMENTS -> amendNobody(new Command.Amendment.Drained(false));
-            case TOKENS -> amendNobody(new Command.Amendment.GivesUp(1));
-            case KEEPING -> new Command.DeleteGroup(NO_GROUP);
-            case CONDITIONS -> new Command.IfLeader(NO_GROUP, 1, new Command.KvDelete("_/_", new KvCondition.Always()));
-            case SEATS -> new Command.Condemn(List.of());
-            case SHARDS -> new Command.MoveShards(NO_GROUP, List.of());
-            case SEAT_MOVES -> new Command.MoveSeats(List.of());
+            case LEVEL_1 -> new Command.Remove(List.of());
+            case LEVEL_2 -> noOpAmend(new Command.Amendment.Drained(false));
+            case LEVEL_3 -> noOpAmend(new Command.Amendment.GivesUp(1));
+            case LEVEL_4 -> new Command.DeleteGroup(NO_GROUP);
+            case LEVEL_5 -> new Command.IfLeader(NO_GROUP, 1, new Command.KvDelete("_/_", new KvCondition.Always()));
+            case LEVEL_6 -> new Command.RevokeSuspected(List.of());
+            case LEVEL_7 -> new Command.MoveShards(NO_GROUP, List.of());
+            case LEVEL_8 -> new Command.MoveSeats(List.of());
         };
     }
 
-    private static Command amendNobody(Command.Amendment amendment) {
+    private static Command noOpAmend(Command.Amendment amendment) {
         return new Command.Amend(NO_GROUP, "_", OptionalLong.empty(), List.of(amendment));
     }
 

@@ -78,27 +78,27 @@ public record GroupPolicy(
         return new GroupPolicy(intervalMillis, misses, maxMembers, otherSeats, preempts, outlastMillis);
     }
 
-    public GroupPolicy preempting(boolean does) {
-        return new GroupPolicy(intervalMillis, misses, maxMembers, seats, does, outlastMillis);
+    public GroupPolicy preempting(boolean enabled) {
+        return new GroupPolicy(intervalMillis, misses, maxMembers, seats, enabled, outlastMillis);
     }
 
     /** Whether this member gets three seats, if there is room. */
     public boolean wantsSeatsFor(MemberSpec member) {
-        return seats != Seats.ONE && member.countsSeats();
+        return seats != Seats.ONE && member.supportsSeats();
     }
 
     /** The policy by which this member is monitored: a slower one, if the lease is too short for its only monitor. */
     public GroupPolicy forMember(MemberSpec member) {
         boolean fits = switch (seats) {
             case ONE -> true;
-            case THREE_IF_ROOM -> member.countsSeats() || member.mode() != HeartbeatMode.UDP;
-            case THREE -> member.countsSeats();
+            case THREE_IF_ROOM -> member.supportsSeats() || member.mode() != HeartbeatMode.UDP;
+            case THREE -> member.supportsSeats();
         };
-        return fits ? this : slowest();
+        return fits ? this : singleSeatFallback();
     }
 
     /** The policy of the members that can't have three seats. */
-    public GroupPolicy slowest() {
+    public GroupPolicy singleSeatFallback() {
         return seats == Seats.ONE || leaseMillis() >= SLOW_INTERVAL_MILLIS * SLOW_MISSES
                 ? this
                 : new GroupPolicy(SLOW_INTERVAL_MILLIS, SLOW_MISSES, maxMembers);

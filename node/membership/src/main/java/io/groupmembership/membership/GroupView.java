@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record GroupView(GroupKey group, long view, List<Member> members, GroupPolicy policy, long changedAtMillis) {
     public Optional<String> leader() {
-        return LeadEligibility.leads(members).map(Member::memberId);
+        return LeadEligibility.findLeader(members).map(Member::memberId);
     }
 
     /** A view without its members. */

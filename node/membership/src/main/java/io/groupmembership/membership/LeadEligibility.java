@@ -18,17 +18,17 @@ public record LeadEligibility(boolean drained, boolean unready, long order, bool
     public static final long NEVER = 0;
 
     /** For a member that joins before its application is ready. */
-    public static final LeadEligibility NOT_YET = new LeadEligibility(false, true, NEVER);
+    public static final LeadEligibility NOT_READY = new LeadEligibility(false, true, NEVER);
 
     /** For a member that may get work, but must not lead. */
-    public static final LeadEligibility FOLLOWS = new LeadEligibility(false, false, NEVER);
+    public static final LeadEligibility FOLLOWER_ONLY = new LeadEligibility(false, false, NEVER);
 
     public LeadEligibility(boolean drained, boolean unready, long order) {
         this(drained, unready, order, false);
     }
 
     /** The leading member, given the members in join order. */
-    public static Optional<Member> leads(Iterable<Member> members) {
+    public static Optional<Member> findLeader(Iterable<Member> members) {
         Member smallest = null;
         for (Member member : members) {
             if (smallest != null && smallest.leadOrder() < member.incarnation()) {
@@ -47,7 +47,7 @@ public record LeadEligibility(boolean drained, boolean unready, long order, bool
         return drained || member.isPodWithoutAgent() || (unready && !member.standsBy());
     }
 
-    public LeadEligibility inOrder(long newOrder) {
+    public LeadEligibility withOrder(long newOrder) {
         return new LeadEligibility(drained, unready, newOrder);
     }
 

@@ -57,7 +57,7 @@ public record Member(
         this(spec, incarnation, assignmentEpoch, monitorSlot, 0, 0, null, leading, List.of());
     }
 
-    public Member inHistory() {
+    public Member forHistory() {
         return new Member(spec, incarnation, assignmentEpoch, monitorSlot, leading);
     }
 
@@ -82,7 +82,7 @@ public record Member(
     }
 
     /** The member with these seats. Its assignment epoch is the latest of theirs. */
-    public Member seated(List<Seat> newSeats) {
+    public Member withSeats(List<Seat> newSeats) {
         return new Member(
                 spec,
                 incarnation,
@@ -96,10 +96,10 @@ public record Member(
     }
 
     /** Gives one of three seats to a node, in a new epoch. The other two go on undisturbed. */
-    public Member seatedAt(int number, int slot) {
+    public Member withSeatAt(int number, int slot) {
         List<Seat> moved = new ArrayList<>(seats);
         moved.set(number - 1, new Seat(slot, assignmentEpoch + 1));
-        return seated(moved);
+        return withSeats(moved);
     }
 
     /** Gives it one monitor, in a new epoch. */
@@ -135,13 +135,21 @@ public record Member(
                         seats);
     }
 
-    public Member revoked(Revocation why) {
+    public Member revoked(Revocation newRevocation) {
         return new Member(
-                spec, incarnation, assignmentEpoch, monitorSlot, longestLeaseMillis, unheardMoves, why, leading, seats);
+                spec,
+                incarnation,
+                assignmentEpoch,
+                monitorSlot,
+                longestLeaseMillis,
+                unheardMoves,
+                newRevocation,
+                leading,
+                seats);
     }
 
     /** The same member with a new description. */
-    public Member as(MemberSpec newSpec) {
+    public Member withSpec(MemberSpec newSpec) {
         return new Member(
                 newSpec,
                 incarnation,
@@ -155,7 +163,7 @@ public record Member(
     }
 
     public Member leading(LeadEligibility next) {
-        boolean usual = !next.drained() && !next.unready() && !next.yields() && next.order() == incarnation;
+        boolean isDefault = !next.drained() && !next.unready() && !next.yields() && next.order() == incarnation;
         return new Member(
                 spec,
                 incarnation,
@@ -164,7 +172,7 @@ public record Member(
                 longestLeaseMillis,
                 unheardMoves,
                 revocation,
-                usual ? null : next,
+                isDefault ? null : next,
                 seats);
     }
 

@@ -84,7 +84,7 @@ public final class MemberSpec {
         return withFlags(LEADS_WHEN_READY);
     }
 
-    /** The same member, but it joins as not ready, and may lead all the same. Needs {@link FormatLevel#CONDITIONS}. */
+    /** The same member, but it joins as not ready, and may lead all the same. Needs {@link FormatLevel#LEVEL_5}. */
     public MemberSpec standingBy() {
         return withFlags(STANDS_BY);
     }
@@ -95,7 +95,7 @@ public final class MemberSpec {
 
     /**
      * The same member as a pod without an agent, whose address a node has confirmed with the API server. It never leads,
-     * because it can't be fenced. Needs {@link FormatLevel#CONDITIONS}.
+     * because it can't be fenced. Needs {@link FormatLevel#LEVEL_5}.
      */
     public MemberSpec asPodWithoutAgent() {
         return withFlags(POD_WITHOUT_AGENT);
@@ -236,7 +236,7 @@ public final class MemberSpec {
     }
 
     /** Whether it has a lease, and an agent that can count three seats. */
-    public boolean countsSeats() {
+    public boolean supportsSeats() {
         return mode() == HeartbeatMode.UDP
                 && instance().filter(AgentInstance::countsSeats).isPresent();
     }
@@ -301,7 +301,7 @@ public final class MemberSpec {
     }
 
     /** Whether both specs are equal except for their metadata. */
-    public boolean isSamePlace(MemberSpec other) {
+    public boolean equalsIgnoringMetadata(MemberSpec other) {
         return Arrays.equals(packed, 0, metadataStart(), other.packed, 0, other.metadataStart());
     }
 

@@ -46,12 +46,12 @@ public record NodeRecord(
         return new NodeRecord(slot, nodeId, address, udpAddress, hashKey, live, liveness, count, bootId, downIndex);
     }
 
-    public NodeRecord withBoot(long newBootId) {
+    public NodeRecord withBootId(long newBootId) {
         return new NodeRecord(
                 slot, nodeId, address, udpAddress, hashKey, live, liveness, members, newBootId, downIndex);
     }
 
-    public NodeRecord at(String newAddress, String newUdpAddress, String newHashKey) {
+    public NodeRecord withAddresses(String newAddress, String newUdpAddress, String newHashKey) {
         return new NodeRecord(
                 slot, nodeId, newAddress, newUdpAddress, newHashKey, live, liveness, members, bootId, downIndex);
     }

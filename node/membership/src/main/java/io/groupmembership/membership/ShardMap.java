@@ -12,13 +12,13 @@ public final class ShardMap {
 
     private final ShardSummary summary;
     private final long[] owners;
-    private final long[] heirs;
+    private final long[] transferees;
 
     /** Keeps the arrays. */
-    public ShardMap(ShardSummary summary, long[] owners, long[] heirs) {
+    public ShardMap(ShardSummary summary, long[] owners, long[] transferees) {
         this.summary = summary;
         this.owners = owners;
-        this.heirs = heirs;
+        this.transferees = transferees;
     }
 
     public ShardSummary summary() {
@@ -30,8 +30,8 @@ public final class ShardMap {
     }
 
     /** The member for which the shard was recalled. */
-    public long heir(int shard) {
-        return heirs[shard];
+    public long transferee(int shard) {
+        return transferees[shard];
     }
 
     /** In the terms of the API. */

@@ -60,12 +60,13 @@ public record ShardSummary(
                 able == 0 ? 0 : held.getMax(),
                 problem(able, nowMillis),
                 owners,
-                name(Taker::failing, "keeps failing", "keep failing")
-                        .or(() -> name(Taker::failures, "has failed and moved", "have failed and moved"))
+                describeFailures(Taker::failing, "keeps failing", "keep failing")
+                        .or(() -> describeFailures(Taker::failures, "has failed and moved", "have failed and moved"))
                         .orElse(null));
     }
 
-    private Optional<String> name(Function<Taker, List<ShardFailure>> listed, String ofOne, String ofSeveral) {
+    private Optional<String> describeFailures(
+            Function<Taker, List<ShardFailure>> listed, String singular, String plural) {
         long shards = takers.stream()
                 .flatMap(taker -> listed.apply(taker).stream())
                 .map(ShardFailure::shard)
@@ -76,7 +77,7 @@ public record ShardSummary(
                 .findFirst()
                 .map(taker -> {
                     ShardFailure first = listed.apply(taker).getFirst();
-                    return (shards == 1 ? "1 shard " + ofOne + ": " : shards + " shards " + ofSeveral + ", such as ")
+                    return (shards == 1 ? "1 shard " + singular + ": " : shards + " shards " + plural + ", such as ")
                             + "shard " + first.shard() + " on " + taker.member.memberId()
                             + (first.exitCode() == ShardFailure.NO_EXIT_CODE
                                     ? ""

@@ -14,11 +14,11 @@ public record StateSize(long memoryBytes, long diskBytes) {
     }
 
     /** By how much this is larger than the other; never negative. */
-    public StateSize above(StateSize other) {
+    public StateSize excessOver(StateSize other) {
         return new StateSize(Math.max(0, memoryBytes - other.memoryBytes), Math.max(0, diskBytes - other.diskBytes));
     }
 
-    public boolean fitsInto(StateSize room) {
-        return memoryBytes <= room.memoryBytes && diskBytes <= room.diskBytes;
+    public boolean fitsInto(StateSize capacity) {
+        return memoryBytes <= capacity.memoryBytes && diskBytes <= capacity.diskBytes;
     }
 }

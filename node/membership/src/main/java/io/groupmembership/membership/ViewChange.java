@@ -21,10 +21,10 @@ public record ViewChange(
         List<Member> joined,
         List<Left> left,
         List<Member> amended,
-        News news) {
+        Details details) {
     private static final long CHANGE_BYTES = 256;
     private static final long MEMBER_BYTES = 64;
-    private static final long NEWS_BYTES = 48;
+    private static final long DETAILS_BYTES = 48;
 
     /**
      * What only a comparison with the previous view shows.
@@ -32,9 +32,9 @@ public record ViewChange(
      * @param leadMoved whether the leader or its token may be another one
      * @param amendments what happened to the amended members, by incarnation
      */
-    public record News(boolean leadMoved, Map<Long, Happening> amendments) {
+    public record Details(boolean leadMoved, Map<Long, MemberChangeType> amendments) {
         /** Below format level 8, whose snapshots have no room for more. */
-        public static final News UNKNOWN = new News(true, Map.of());
+        public static final Details UNKNOWN = new Details(true, Map.of());
     }
 
     /** A membership that has ended. */
@@ -43,7 +43,7 @@ public record ViewChange(
     /** The approximate memory for this change, in bytes. */
     public long weightBytes() {
         long bytes = CHANGE_BYTES + (joined.size() + left.size() + amended.size()) * MEMBER_BYTES;
-        bytes += news.amendments().size() * NEWS_BYTES;
+        bytes += details.amendments().size() * DETAILS_BYTES;
         for (Member member : joined) {
             bytes += member.spec().packedBytes();
         }

@@ -23,7 +23,7 @@ class GroupPolicyTest {
 
             assertThat(time.terminateAt(Drift.BOUND.held(intervalNanos * policy.misses())) - intervalNanos)
                     .isGreaterThan(millis * 1_000_000);
-            assertThat(ClusterTiming.USUAL.seatsFor(policy)).isEqualTo(GroupPolicy.Seats.ONE);
+            assertThat(ClusterTiming.DEFAULT.seatsFor(policy)).isEqualTo(GroupPolicy.Seats.ONE);
         }
     }
 }

@@ -16,7 +16,7 @@ class MemberSpecTest {
     @Test
     void specsThatDifferOnlyInMetadataAreTheSamePlace() {
         assertThat(List.of(SPEC.withMetadata(Map.of()), SPEC.withMetadata(Map.of("zone", "b", "rack", "7"))))
-                .allMatch(SPEC::isSamePlace);
+                .allMatch(SPEC::equalsIgnoringMetadata);
     }
 
     @Test
@@ -30,6 +30,6 @@ class MemberSpecTest {
                         MemberSpec.of("a", "h:1", HeartbeatMode.TCP, "h:3", Optional.empty(), metadata),
                         MemberSpec.of("a", "h:1", HeartbeatMode.TCP, "h:2", Optional.of(new UUID(0, 1)), metadata),
                         SPEC.leadingWhenReady()))
-                .noneMatch(SPEC::isSamePlace);
+                .noneMatch(SPEC::equalsIgnoringMetadata);
     }
 }

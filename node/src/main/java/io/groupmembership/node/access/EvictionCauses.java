@@ -7,9 +7,9 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.pod.PodJoin;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.RunRule.Fate;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.PodJoinDecision;
+import io.groupmembership.membership.pod.PodRunRules.RunStatus;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Pods.Look;
 import io.groupmembership.node.raft.replica.StateListener;
@@ -43,17 +43,17 @@ public final class EvictionCauses implements StateListener {
     }
 
     /** A pod's fate as it appears in the record of a removal; empty if the member lives on. */
-    public static Optional<Probe> finding(String nodeId, Fate fate) {
+    public static Optional<Probe> finding(String nodeId, RunStatus fate) {
         return switch (fate) {
-            case Fate.Lives _ -> Optional.empty();
-            case Fate.Ended(boolean _, String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
-            case Fate.Overtaken(String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
-            case Fate.Unlabelled _ -> Optional.of(new Probe(nodeId, POD, "its pod lost the label of the group"));
+            case RunStatus.Running _ -> Optional.empty();
+            case RunStatus.Ended(boolean _, String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
+            case RunStatus.Superseded(String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
+            case RunStatus.Unlabelled _ -> Optional.of(new Probe(nodeId, POD, "its pod lost the label of the group"));
         };
     }
 
     @Override
-    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+    public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
         if (PodRun.ofMember(member.spec().metadata()).isEmpty()
                 || causes.putIfAbsent(member.incarnation(), Optional.empty()) != null) {
             return;
@@ -69,16 +69,16 @@ public final class EvictionCauses implements StateListener {
 
     private Optional<Probe> cause(Look look, GroupKey group, MemberSpec member) {
         return switch (look) {
-            case Look.Seen(PodSeen pod)
-            when PodJoin.isOf(member, pod) && !pod.deleting() ->
-                finding(nodeId, PodJoin.fate(pod, group.name(), member));
+            case Look.Seen(ObservedPod pod)
+            when PodJoinDecision.belongsTo(member, pod) && !pod.deleting() ->
+                finding(nodeId, PodJoinDecision.status(pod, group.name(), member));
             case Look.Seen _, Look.Gone _ -> Optional.of(new Probe(nodeId, POD, "its pod was deleted"));
             case Look.NotAllowed _, Look.Unanswered _ -> Optional.empty();
         };
     }
 
     @Override
-    public void gone(GroupKey group, Member member) {
+    public void onRemoved(GroupKey group, Member member) {
         causes.remove(member.incarnation());
     }
 
@@ -88,7 +88,7 @@ public final class EvictionCauses implements StateListener {
     }
 
     /** The same removal, with the cause as its first evidence if it is known. */
-    public Command.Target explained(Command.Target target) {
+    public Command.Removal explained(Command.Removal target) {
         Optional<Probe> cause = causes.getOrDefault(target.incarnation(), Optional.empty());
         if (cause.isEmpty()) {
             return target;
@@ -96,7 +96,7 @@ public final class EvictionCauses implements StateListener {
         Evidence evidence = target.evidence();
         List<Probe> probes =
                 Stream.concat(cause.stream(), evidence.probes().stream()).toList();
-        return new Command.Target(
+        return new Command.Removal(
                 target.group(),
                 target.memberId(),
                 target.incarnation(),

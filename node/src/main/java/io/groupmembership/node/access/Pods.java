@@ -1,6 +1,6 @@
 package io.groupmembership.node.access;
 
-import io.groupmembership.membership.pod.PodSeen;
+import io.groupmembership.membership.pod.ObservedPod;
 import java.util.concurrent.CompletableFuture;
 
 /** Looks pods up, without a cache. Lookups don't block; a future completes within a few seconds and never fails. */
@@ -18,7 +18,7 @@ public interface Pods {
 
     /** The result of a lookup. */
     sealed interface Look {
-        record Seen(PodSeen pod) implements Look {}
+        record Seen(ObservedPod pod) implements Look {}
 
         /** There is no such pod. */
         record Gone() implements Look {}

@@ -1,7 +1,7 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Operations;
@@ -179,7 +179,7 @@ class AdminRoutes {
             CompletedUpgrade done = new CompletedUpgrade(before.number(), FormatLevel.LATEST.number());
             return before == FormatLevel.LATEST
                     ? CompletableFuture.completedFuture(done)
-                    : writes.propose(new Request(Optional.empty(), FormatLevel.LATEST.raisingCommand()))
+                    : writes.propose(new CommandRequest(Optional.empty(), FormatLevel.LATEST.raisingCommand()))
                             .thenApply(_ -> done);
         });
     }

@@ -1,7 +1,7 @@
 package io.groupmembership.node.admin;
 
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.node.http.ProblemResponses;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.http.StrictJson;
@@ -194,7 +194,7 @@ final class BackupRoute {
     private static Written write(MembershipState state, OutputStream out) {
         IOException failure = null;
         try {
-            Snapshot.write(state, out);
+            SnapshotCodec.write(state, out);
         } catch (IOException e) {
             failure = e;
         }

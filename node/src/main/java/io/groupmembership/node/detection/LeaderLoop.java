@@ -1,18 +1,18 @@
 package io.groupmembership.node.detection;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
-import io.groupmembership.membership.detection.LeaderRounds;
+import io.groupmembership.membership.detection.LeaderProposer;
 import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.membership.detection.NodeFlapHistory;
 import io.groupmembership.membership.detection.NodeLiveness;
-import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.membership.detection.RemovalBatcher;
-import io.groupmembership.membership.detection.SeatVotes;
-import io.groupmembership.membership.detection.SettlingNodes;
-import io.groupmembership.membership.format.RemoveCommands;
+import io.groupmembership.membership.detection.SeatVoteCounter;
+import io.groupmembership.membership.detection.UnstableNodes;
+import io.groupmembership.membership.format.RemoveCommandPacker;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.membership.state.MembershipState;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the node table up to date, and removes members that are gone. Every node registers itself. While this node
  * leads it collects the nodes' reports: beats are added to ticks, a node without beats is declared down
- * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher}, {@link SeatVotes}).
+ * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher}, {@link SeatVoteCounter}).
  * Kept members that answer again rejoin ({@link ReturningMembers}). All of this runs on one thread.
  */
 public final class LeaderLoop implements AutoCloseable {
@@ -60,9 +60,9 @@ public final class LeaderLoop implements AutoCloseable {
     public static final String RETURNS = "";
 
     /** The state of a term in which this node leads. */
-    private record LeaderTerm(long term, LeaderRounds rounds, ReturningMembers returning) {}
+    private record LeaderTerm(long term, LeaderProposer rounds, ReturningMembers returning) {}
 
-    private final class TermLog implements LeaderRounds.Log {
+    private final class TermLog implements LeaderProposer.Log {
         private final long term;
 
         TermLog(long term) {
@@ -82,7 +82,7 @@ public final class LeaderLoop implements AutoCloseable {
         @Override
         public BooleanSupplier proposeAboutSeats(List<Command> commands) {
             CompletableFuture<Void> ending = all(commands.stream()
-                    .flatMap(command -> command instanceof Command.Remove(List<Command.Target> targets)
+                    .flatMap(command -> command instanceof Command.Remove(List<Command.Removal> targets)
                             ? explained(targets).stream()
                             : Stream.of(command))
                     .map(command -> raft.submitInTerm(term, command)));
@@ -93,7 +93,7 @@ public final class LeaderLoop implements AutoCloseable {
         }
 
         @Override
-        public BooleanSupplier remove(List<Command.Target> targets) {
+        public BooleanSupplier remove(List<Command.Removal> targets) {
             return all(explained(targets).stream().map(LeaderLoop.this::remove))::isDone;
         }
 
@@ -114,14 +114,14 @@ public final class LeaderLoop implements AutoCloseable {
         }
 
         @Override
-        public void join(KeptMembers.Kept kept) {
+        public void join(KeptMembers.KeptMember kept) {
             raft.read(state -> KeptMembers.rejoin(state, kept)).ifPresent(command -> {
                 var _ = LeaderLoop.this.submit(command).thenAccept(result -> rejoined(kept, command, result));
             });
         }
 
         /** The older command lets a member in that is no longer kept, so that one leaves again. */
-        private void rejoined(KeptMembers.Kept kept, Command command, Result result) {
+        private void rejoined(KeptMembers.KeptMember kept, Command command, Result result) {
             if (result instanceof Result.Joins joins
                     && joins.results().getFirst() instanceof Result.Joined joined
                     && joined.created()) {
@@ -144,8 +144,8 @@ public final class LeaderLoop implements AutoCloseable {
     private final Command.NodeUp self;
     private final ClusterTiming timing;
     private final LongSupplier clock;
-    private final NodeReturns nodeReturns = new NodeReturns();
-    private final SettlingNodes settlingNodes = new SettlingNodes();
+    private final NodeFlapHistory nodeReturns = new NodeFlapHistory();
+    private final UnstableNodes settlingNodes = new UnstableNodes();
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("leader-duty").daemon().factory());
 
@@ -153,7 +153,7 @@ public final class LeaderLoop implements AutoCloseable {
     private boolean isCountQueued;
 
     private volatile Consumer<MonitoredMember> prober = _ -> {};
-    private volatile UnaryOperator<Command.Target> explainer = UnaryOperator.identity();
+    private volatile UnaryOperator<Command.Removal> explainer = UnaryOperator.identity();
     private @Nullable LeaderTerm leading;
     private CompletableFuture<Result> registering = NOTHING;
     private boolean registered;
@@ -175,7 +175,7 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     /** Sets the function that adds what this node knows to the evidence of a removal. */
-    public void setExplainer(UnaryOperator<Command.Target> newExplainer) {
+    public void setExplainer(UnaryOperator<Command.Removal> newExplainer) {
         explainer = newExplainer;
     }
 
@@ -196,17 +196,17 @@ public final class LeaderLoop implements AutoCloseable {
 
     // ---- reports of nodes; dropped if too many wait
 
-    public void heard(PeerMessage.Report report) {
-        hear(now -> now.rounds().heard(report.beat(), report.missing(), raft.configuredNodes(), clock.getAsLong()));
+    public void heard(PeerMessage.NodeReport report) {
+        hear(now -> now.rounds().onBeat(report.beat(), report.missing(), raft.configuredNodes(), clock.getAsLong()));
     }
 
-    public void suspected(List<Command.Target> targets) {
-        hear(now -> targets.forEach(target -> now.rounds().suspected(target, clock.getAsLong())));
+    public void suspected(List<Command.Removal> targets) {
+        hear(now -> targets.forEach(target -> now.rounds().onSuspicion(target, clock.getAsLong())));
     }
 
     public void voted(List<PeerMessage.SeatReport> reports) {
         hear(now -> {
-            reports.forEach(report -> now.rounds().voted(report, clock.getAsLong()));
+            reports.forEach(report -> now.rounds().onSeatReport(report, clock.getAsLong()));
             if (!isCountQueued) {
                 isCountQueued = true;
                 executor.execute(() -> {
@@ -218,7 +218,7 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     /** The results of probes for members that may rejoin. */
-    public void found(List<PeerMessage.Finding> findings) {
+    public void found(List<PeerMessage.ProbeResult> findings) {
         hear(now -> now.returning().found(findings, clock.getAsLong()));
     }
 
@@ -255,8 +255,8 @@ public final class LeaderLoop implements AutoCloseable {
             if (standing.ready()) {
                 register();
                 List<NodeRecord> nodes = raft.read(MembershipState::nodes);
-                nodeReturns.see(nodes, clock.getAsLong());
-                List<String> settling = settlingNodes.see(nodes, raft.configuredNodes(), clock.getAsLong());
+                nodeReturns.observe(nodes, clock.getAsLong());
+                List<String> settling = settlingNodes.observe(nodes, raft.configuredNodes(), clock.getAsLong());
                 raft.settling(raft.read(MembershipState::hasSeats) ? settling : List.of());
             }
             LeaderTerm now = leading;
@@ -264,7 +264,7 @@ public final class LeaderLoop implements AutoCloseable {
                 countVotes(now);
             }
             // a recovering survivor confirms nobody until all leases that others may have granted have expired
-            if (now != null && raft.servesClients() && now.rounds().turn(raft.commitIndex(), clock.getAsLong())) {
+            if (now != null && raft.servesClients() && now.rounds().tick(raft.commitIndex(), clock.getAsLong())) {
                 now.returning().turn(clock.getAsLong());
             }
         } catch (RuntimeException e) {
@@ -278,11 +278,11 @@ public final class LeaderLoop implements AutoCloseable {
         } else if (leading == null || leading.term() != standing.term()) {
             leading = new LeaderTerm(
                     standing.term(),
-                    new LeaderRounds(
+                    new LeaderProposer(
                             new TermLog(standing.term()),
                             new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
                             new RemovalBatcher(timing),
-                            new SeatVotes(clock.getAsLong())),
+                            new SeatVoteCounter(clock.getAsLong())),
                     new ReturningMembers(new Returns(), clock.getAsLong()));
         }
     }
@@ -323,22 +323,22 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     private static void logEnd(Command command) {
-        if (command instanceof Command.Condemn(List<Command.Condemned> members)) {
-            Command.Condemned first = members.getFirst();
+        if (command instanceof Command.RevokeSuspected(List<Command.SuspectedMember> members)) {
+            Command.SuspectedMember first = members.getFirst();
             LOG.info(
                     "{} members are silent at two seats, the first is {}/{} incarnation {}",
                     members.size(),
                     first.group(),
                     first.memberId(),
                     first.incarnation());
-        } else if (command instanceof Command.Remove(List<Command.Target> targets)) {
+        } else if (command instanceof Command.Remove(List<Command.Removal> targets)) {
             LOG.info("removing {} members", targets.size());
         }
     }
 
     /** Packs the removals after their causes are added, because those take room too. */
-    private List<Command.Remove> explained(List<Command.Target> targets) {
-        return RemoveCommands.of(targets.stream().map(explainer).toList());
+    private List<Command.Remove> explained(List<Command.Removal> targets) {
+        return RemoveCommandPacker.of(targets.stream().map(explainer).toList());
     }
 
     private CompletableFuture<Result> remove(Command.Remove command) {
@@ -352,7 +352,7 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     private CompletableFuture<Result> submit(Command command) {
-        return raft.submit(new Request(Optional.empty(), command));
+        return raft.submit(new CommandRequest(Optional.empty(), command));
     }
 
     // ---- shutdown

@@ -38,7 +38,7 @@ public final class MonitorAssignments implements StateListener {
         state.forEachMonitoredBy(
                 slot,
                 (group, member) -> mine.add(
-                        MonitoredMember.by(slot, group.group(), member, state.policy(group.group()), group.view())
+                        MonitoredMember.forSlot(slot, group.group(), member, state.policy(group.group()), group.view())
                                 .withFingerprint(state.fingerprint(group.group(), member))));
         detector.retainOnly(mine);
         // the changes up to here are unknown
@@ -48,7 +48,7 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void recovered() {
+    public void onRecovered() {
         replica.read(state -> {
             replaced(state);
             return state;
@@ -56,7 +56,7 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void nodeChanged(NodeRecord node) {
+    public void onNodeChanged(NodeRecord node) {
         if (node.nodeId().equals(nodeId)) {
             slot = node.slot();
         }
@@ -71,7 +71,7 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+    public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
         if (member.seatsAt(slot) > 0) {
             watch(group, member, policy);
         } else if (member.assignmentEpoch() > 1) {
@@ -80,7 +80,7 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+    public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
         if (member.seatsAt(slot) > 0) {
             watch(group, member, policy);
         }
@@ -88,12 +88,13 @@ public final class MonitorAssignments implements StateListener {
 
     private void watch(GroupKey group, Member member, GroupPolicy policy) {
         // the view after the whole entry: it only tells the agent that there is news
-        detector.monitor(replica.read(state -> MonitoredMember.by(slot, group, member, policy, state.viewNumber(group))
-                .withFingerprint(state.fingerprint(group, member))));
+        detector.monitor(
+                replica.read(state -> MonitoredMember.forSlot(slot, group, member, policy, state.viewNumber(group))
+                        .withFingerprint(state.fingerprint(group, member))));
     }
 
     @Override
-    public void gone(GroupKey group, Member member) {
+    public void onRemoved(GroupKey group, Member member) {
         if (member.seatsAt(slot) > 0) {
             detector.changed(member.incarnation(), OwnState.REMOVED);
             detector.forget(member.incarnation());
@@ -101,24 +102,24 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void policyChanged(GroupKey group, GroupPolicy policy) {
+    public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
         detector.policyChanged(group, policy);
     }
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         detector.viewChanged(change.group(), change.view());
     }
 
     @Override
-    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
+    public void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {
         detector.concerned(incarnations, position);
         replica.read(state -> state.fingerprintsAfter(group, incarnations, slot))
                 .forEach(detector::changed);
     }
 
     @Override
-    public void ticked(String ofNode, long nonce) {
+    public void onBeatApplied(String ofNode, long nonce) {
         if (ofNode.equals(nodeId)) {
             detector.ticked(nonce);
         }

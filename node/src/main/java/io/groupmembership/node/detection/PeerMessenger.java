@@ -1,10 +1,10 @@
 package io.groupmembership.node.detection;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
@@ -82,7 +82,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     // ---- findings of this node
 
     @Override
-    public void suspected(List<Command.Target> targets) {
+    public void suspected(List<Command.Removal> targets) {
         LOG.info("{} members are suspected, the first is {}", targets.size(), name(targets.getFirst()));
         inParts(targets, part -> raft.tellLeader(new PeerMessage.Suspicions(part)));
     }
@@ -92,7 +92,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         inParts(reports, part -> raft.tellLeader(new PeerMessage.SeatReports(part)));
     }
 
-    private static String name(Command.Target target) {
+    private static String name(Command.Removal target) {
         return target.group() + "/" + target.memberId() + " incarnation " + target.incarnation();
     }
 
@@ -105,14 +105,14 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     @Override
     public void moveSeats(List<Command.SeatMove> moves) {
         inParts(moves, part -> {
-            if (raft.read(MembershipState::level).includes(FormatLevel.SEAT_MOVES)) {
+            if (raft.read(MembershipState::level).includes(FormatLevel.LEVEL_8)) {
                 propose(new Command.MoveSeats(part), part.size());
             }
         });
     }
 
     private void propose(Command command, int members) {
-        var _ = raft.submit(new Request(Optional.empty(), command)).whenComplete((_, failure) -> {
+        var _ = raft.submit(new CommandRequest(Optional.empty(), command)).whenComplete((_, failure) -> {
             if (failure != null) {
                 LOG.info("{} members could not get another monitor: {}", members, failure.getMessage());
             }
@@ -120,24 +120,24 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     }
 
     @Override
-    public void ask(List<PeerMessage.Question> questions) {
+    public void ask(List<PeerMessage.ProbeRequest> questions) {
         inParts(questions, part -> {
             askOthers(part);
-            successors.run(succession -> succession.silent(part));
+            successors.run(succession -> succession.onSilent(part));
         });
     }
 
-    private void askOthers(List<PeerMessage.Question> questions) {
-        PeerMessage.Questions asked = new PeerMessage.Questions(nodeId, questions);
+    private void askOthers(List<PeerMessage.ProbeRequest> questions) {
+        PeerMessage.ProbeRequests asked = new PeerMessage.ProbeRequests(nodeId, questions);
         note(asked);
         raft.tellOthers(asked);
     }
 
     @Override
-    public void disconnected(Map<PeerMessage.Question, Availability> members) {
+    public void disconnected(Map<PeerMessage.ProbeRequest, Availability> members) {
         FailureDetector here = detector;
         if (here != null) {
-            successors.run(succession -> inParts(succession.disconnected(members, here::replaceable), part -> {
+            successors.run(succession -> inParts(succession.onDisconnected(members, here::replaceable), part -> {
                 askOthers(part);
                 part.forEach(
                         one -> missed.found(one.incarnation(), members.getOrDefault(one, Availability.DISCONNECTED)));
@@ -151,20 +151,20 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     }
 
     @Override
-    public void answer(String asker, List<PeerMessage.Finding> findings) {
+    public void answer(String asker, List<PeerMessage.ProbeResult> findings) {
         if (asker.equals(LeaderLoop.RETURNS)) {
             leaderDuty.found(findings);
             return;
         }
 
-        inParts(findings, part -> raft.tell(asker, new PeerMessage.Findings(nodeId, part)));
+        inParts(findings, part -> raft.tell(asker, new PeerMessage.ProbeResults(nodeId, part)));
     }
 
     @Override
     public void beat(long nonce, Map<GroupKey, Integer> missing) {
         sender.execute(() -> {
             raft.turned(Part.MONITOR, tick);
-            raft.tellLeader(new PeerMessage.Report(
+            raft.tellLeader(new PeerMessage.NodeReport(
                     new Command.Beat(nodeId, bootId, nonce, raft.read(MembershipState::appliedIndex)), missing));
         });
     }
@@ -181,45 +181,45 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     /** Called on any thread. */
     public void hear(PeerMessage message) {
         switch (message) {
-            case PeerMessage.Report report -> leaderDuty.heard(report);
+            case PeerMessage.NodeReport report -> leaderDuty.heard(report);
             case PeerMessage.Suspicions suspicions -> leaderDuty.suspected(suspicions.targets());
             case PeerMessage.SeatReports seats -> leaderDuty.voted(seats.reports());
-            case PeerMessage.Questions questions -> {
+            case PeerMessage.ProbeRequests questions -> {
                 note(questions);
                 probe(questions);
             }
-            case PeerMessage.Findings findings -> {
+            case PeerMessage.ProbeResults findings -> {
                 FailureDetector here = detector;
                 if (here != null) {
-                    here.probed(findings.by(), findings.findings());
+                    here.probed(findings.by(), findings.results());
                 }
             }
         }
     }
 
     /** Records the questions for the log and the page. */
-    private void note(PeerMessage.Questions questions) {
+    private void note(PeerMessage.ProbeRequests questions) {
         raft.read(state -> {
             missed.asked(questions, state, System.nanoTime());
             return questions;
         });
     }
 
-    private void probe(PeerMessage.Questions questions) {
+    private void probe(PeerMessage.ProbeRequests questions) {
         FailureDetector here = detector;
         if (here == null) {
             return;
         }
-        List<MonitoredMember> members = raft.read(state -> questions.questions().stream()
+        List<MonitoredMember> members = raft.read(state -> questions.requests().stream()
                 .flatMap(question -> state
                         .member(question.group(), question.memberId())
                         .filter(member -> member.incarnation() == question.incarnation())
-                        .filter(member -> ReportedMembers.seatsOf(nodeId, member, state) == 0)
+                        .filter(member -> UnavailableMembers.seatsOf(nodeId, member, state) == 0)
                         .map(member -> new MonitoredMember(question.group(), member, state.policy(question.group()), 0)
                                 .withFingerprint(state.fingerprint(question.group(), member)))
                         .stream())
                 .toList());
-        members.forEach(member -> here.probe(member, questions.asker()));
+        members.forEach(member -> here.probe(member, questions.requester()));
     }
 
     @Override

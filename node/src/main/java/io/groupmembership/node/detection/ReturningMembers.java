@@ -5,7 +5,7 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.KeptMembers;
-import io.groupmembership.membership.state.KeptMembers.Kept;
+import io.groupmembership.membership.state.KeptMembers.KeptMember;
 import io.groupmembership.membership.state.MembershipState;
 import java.time.Duration;
 import java.util.Comparator;
@@ -41,19 +41,19 @@ final class ReturningMembers {
         /** The result is passed to {@link #found} with the same incarnation. */
         void probe(MonitoredMember member);
 
-        void join(Kept kept);
+        void join(KeptMember kept);
 
         void submit(Command command);
     }
 
     private static final class Out {
-        private final Kept kept;
+        private final KeptMember kept;
         private long intervalNanos;
         private long dueNanos;
         private int answers;
         private boolean over;
 
-        private Out(Kept kept, long dueNanos) {
+        private Out(KeptMember kept, long dueNanos) {
             this.kept = kept;
             this.dueNanos = dueNanos;
         }
@@ -98,18 +98,18 @@ final class ReturningMembers {
         int size;
         do {
             String from = after;
-            List<Map.Entry<Kept, KeptMembers.Status>> page =
+            List<Map.Entry<KeptMember, KeptMembers.Status>> page =
                     actions.read(state -> KeptMembers.list(state, from, PAGE).stream()
-                            .map(kept -> Map.entry(kept, KeptMembers.standing(state, kept)))
+                            .map(kept -> Map.entry(kept, KeptMembers.status(state, kept)))
                             .toList());
             size = page.size();
-            for (Map.Entry<Kept, KeptMembers.Status> entry : page) {
-                Kept kept = entry.getKey();
+            for (Map.Entry<KeptMember, KeptMembers.Status> entry : page) {
+                KeptMember kept = entry.getKey();
                 after = kept.key();
                 switch (entry.getValue()) {
-                    case IN -> {}
-                    case OVER -> actions.submit(KeptMembers.forget(kept));
-                    case OUT -> {
+                    case PRESENT -> {}
+                    case ENDED -> actions.submit(KeptMembers.forget(kept));
+                    case AWAITED -> {
                         still.add(kept.key());
                         begin(kept, nowNanos);
                     }
@@ -122,7 +122,7 @@ final class ReturningMembers {
         });
     }
 
-    private void begin(Kept kept, long nowNanos) {
+    private void begin(KeptMember kept, long nowNanos) {
         Out before = out.get(kept.key());
         if (before == null || !before.kept.equals(kept)) {
             if (before != null) {
@@ -145,7 +145,7 @@ final class ReturningMembers {
         actions.probe(place);
     }
 
-    void found(List<PeerMessage.Finding> findings, long nowNanos) {
+    void found(List<PeerMessage.ProbeResult> findings, long nowNanos) {
         findings.forEach(finding -> found(finding.incarnation(), finding.reached(), nowNanos));
     }
 

@@ -1,6 +1,6 @@
 package io.groupmembership.node.http;
 
-import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.kv.KvCondition;
 import java.util.Optional;
 
 /**

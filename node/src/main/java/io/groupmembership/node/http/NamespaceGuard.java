@@ -1,7 +1,7 @@
 package io.groupmembership.node.http;
 
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.membership.state.NamespaceUsageReader;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Authority;
@@ -52,7 +52,7 @@ record NamespaceGuard(Replica replica, Authority authority, Executor readers) {
     }
 
     private CompletableFuture<Boolean> hasData(String namespace) {
-        Function<MembershipState, Boolean> reader = state -> new NamespaceMeter(state).hasData(namespace);
+        Function<MembershipState, Boolean> reader = state -> new NamespaceUsageReader(state).hasData(namespace);
         return replica.readAtOnce(reader)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> CompletableFuture.supplyAsync(() -> replica.read(reader), readers));

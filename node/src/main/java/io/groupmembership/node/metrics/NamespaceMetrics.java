@@ -1,6 +1,6 @@
 package io.groupmembership.node.metrics;
 
-import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.membership.state.NamespaceUsageReader;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.Namespaces;
@@ -58,7 +58,7 @@ class NamespaceMetrics implements MeterBinder {
         List<Usage> fullest = List.of();
         for (String next = ""; next != null; ) {
             String after = next;
-            Namespaces page = replica.read(state -> new NamespaceMeter(state).page(after));
+            Namespaces page = replica.read(state -> new NamespaceUsageReader(state).page(after));
             fullest = Stream.concat(fullest.stream(), page.namespaces().stream())
                     .map(namespace -> Map.entry(namespace, share(namespace)))
                     .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))

@@ -45,7 +45,7 @@ class RemovalMetrics implements MeterBinder, StateListener {
     }
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         caughtUp = caughtUp || replica.status().ready();
         if (caughtUp) {
             change.left()

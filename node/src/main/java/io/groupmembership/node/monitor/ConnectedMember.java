@@ -41,10 +41,10 @@ final class ConnectedMember extends PingedMember implements Connection.Owner {
     void ping(long sequence) {
         if (place.target().isEmpty()) {
             wire.hosts().refresh(place.host(), wire.nowNanos());
-            place.host().problem().ifPresentOrElse(this::failed, this::unsent);
+            place.host().problem().ifPresentOrElse(this::failed, this::onSendFailed);
         } else if (!wire.connections().request(connection, wire.nowNanos(), intervalNanos())) {
             wire.meter().lateTicks++;
-            unsent();
+            onSendFailed();
         }
     }
 

@@ -55,7 +55,7 @@ public interface FailureDetector extends AutoCloseable {
     void probe(MonitoredMember member, String asker);
 
     /** Another node's answer to such a question from this node. Dropped if there are too many at once. */
-    void probed(String by, List<PeerMessage.Finding> findings);
+    void probed(String by, List<PeerMessage.ProbeResult> findings);
 
     /** This stalled member holds work that another one could do. Dropped if there are too many at once. */
     void replaceable(long incarnation);

@@ -103,7 +103,7 @@ public final class HeartbeatDetector implements FailureDetector {
 
     private record Asked(MonitoredMember member, String by) {}
 
-    private record Found(PeerMessage.Finding finding, String by) {}
+    private record Found(PeerMessage.ProbeResult finding, String by) {}
 
     private final MonitorListener listener;
     private final LongSupplier clock;
@@ -176,7 +176,7 @@ public final class HeartbeatDetector implements FailureDetector {
                 actions -> new NodeMonitor(
                         setting.nodeId(),
                         setting.timing(),
-                        NodeMonitor.Leases.USUAL,
+                        NodeMonitor.LeaseFactory.DEFAULT,
                         actions,
                         // random, because otherwise the members of a batch would always be pinged in one burst
                         member -> random.nextLong(member.intervalNanos())));
@@ -279,7 +279,7 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     @Override
-    public void probed(String by, List<PeerMessage.Finding> findings) {
+    public void probed(String by, List<PeerMessage.ProbeResult> findings) {
         findings.forEach(finding -> {
             boolean _ = found.offer(new Found(finding, by));
         });
@@ -421,7 +421,7 @@ public final class HeartbeatDetector implements FailureDetector {
 
     private boolean hearOthers(long nowNanos) {
         for (Long member = replaceable.poll(); member != null; member = replaceable.poll()) {
-            heartbeats.monitor().replaceable(member, nowNanos);
+            heartbeats.monitor().markReplaceable(member, nowNanos);
         }
         for (int done = 0; done < ASKED_PER_PASS; done++) {
             Asked question = asked.poll();
@@ -435,7 +435,7 @@ public final class HeartbeatDetector implements FailureDetector {
             if (finding != null) {
                 heartbeats
                         .monitor()
-                        .probed(
+                        .onProbeResult(
                                 finding.finding().incarnation(),
                                 finding.finding().assignmentEpoch(),
                                 finding.by(),
@@ -463,8 +463,8 @@ public final class HeartbeatDetector implements FailureDetector {
             if (beats) {
                 nextBeatNanos = nowNanos + beatNanos;
                 long nonce = random.nextLong();
-                heartbeats.monitor().beat(nonce, nowNanos);
-                listener.beat(nonce, heartbeats.monitor().missing());
+                heartbeats.monitor().onBeatSent(nonce, nowNanos);
+                listener.beat(nonce, heartbeats.monitor().missingByGroup());
             }
         } catch (RuntimeException e) {
             failed("The listener of the monitor", e);

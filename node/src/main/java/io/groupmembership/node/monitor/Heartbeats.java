@@ -3,8 +3,8 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.LeaveReason;
-import io.groupmembership.membership.detection.ChangeNotice;
-import io.groupmembership.membership.detection.Concerns;
+import io.groupmembership.membership.detection.ChangeNotification;
+import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -30,7 +30,7 @@ final class Heartbeats implements MonitorActions {
     /** Further notices to silent members are sent only once, because each keeps its member in memory for minutes. */
     private static final int MAX_REPEATED_NOTICES = 16_384;
 
-    final Concerns concerns = new Concerns();
+    final LastChangeIndex concerns = new LastChangeIndex();
 
     private final Wire wire;
     private final LongSupplier clock;
@@ -40,12 +40,12 @@ final class Heartbeats implements MonitorActions {
     private final Timers timers;
     private final String nodeId;
     private final NodeMonitor monitor;
-    private List<Command.Target> suspected = new ArrayList<>();
+    private List<Command.Removal> suspected = new ArrayList<>();
     private List<PeerMessage.SeatReport> seatReports = new ArrayList<>();
     private List<Command.Assignment> assignments = new ArrayList<>();
     private List<Command.SeatMove> seatMoves = new ArrayList<>();
-    private List<PeerMessage.Question> questions = new ArrayList<>();
-    private final Map<PeerMessage.Question, Availability> disconnected = new HashMap<>();
+    private List<PeerMessage.ProbeRequest> questions = new ArrayList<>();
+    private final Map<PeerMessage.ProbeRequest, Availability> disconnected = new HashMap<>();
     private boolean unread;
     private int carriedByTcp;
     private int notices;
@@ -68,7 +68,7 @@ final class Heartbeats implements MonitorActions {
 
     /** The number of monitored members. */
     int size() {
-        return monitor.watches().size();
+        return monitor.monitors().size();
     }
 
     /** The number of members whose newest ack came over TCP. */
@@ -88,7 +88,7 @@ final class Heartbeats implements MonitorActions {
     // ---- assignments
 
     @Override
-    public MemberMonitor begin(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+    public MemberMonitor createMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
         ViewNumber group = groups.acquire(member);
         return switch (member.mode()) {
             case UDP -> new LeasedMember(member, lease, nowNanos, firstNanos, group, this, wire);
@@ -97,7 +97,7 @@ final class Heartbeats implements MonitorActions {
     }
 
     @Override
-    public void ended(MemberMonitor watch) {
+    public void onEnded(MemberMonitor watch) {
         PingedMember member = pinged(watch);
         timers.cancel(member.timer);
         member.close();
@@ -106,7 +106,7 @@ final class Heartbeats implements MonitorActions {
         groups.release(member.group);
     }
 
-    /** All watches of this node's monitor were created by {@link #begin}. */
+    /** All watches of this node's monitor were created by {@link #createMonitor}. */
     private static PingedMember pinged(MemberMonitor watch) {
         return (PingedMember) watch;
     }
@@ -117,10 +117,10 @@ final class Heartbeats implements MonitorActions {
     long turn(PingedMember member, long nowNanos) {
         long lateNanos = nowNanos - member.dueNanos();
         meter.lag(lateNanos);
-        if (unread || lateNanos > member.partNanos()) {
+        if (unread || lateNanos > member.pingSpacingNanos()) {
             meter.lateTicks++;
         }
-        monitor.turn(member, nowNanos, unread);
+        monitor.tick(member, nowNanos, unread);
         if (member instanceof LeasedMember leased) {
             leased.noteLapse(nowNanos);
         }
@@ -138,7 +138,7 @@ final class Heartbeats implements MonitorActions {
 
     /** A member without an agent accepted a connection, or answered over it. */
     void reached(ConnectedMember member, long ackSequence) {
-        if (monitor.acked(member, member.epoch(), ackSequence, 0, clock.getAsLong()) != NodeMonitor.STRAY) {
+        if (monitor.onAck(member, member.epoch(), ackSequence, 0, clock.getAsLong()) != NodeMonitor.IGNORED) {
             meter.ack();
             timers.updatePriority(member.timer);
         }
@@ -160,15 +160,15 @@ final class Heartbeats implements MonitorActions {
     }
 
     @Override
-    public void announce(MemberMonitor watch, ChangeNotice notice) {
+    public void notifyChange(MemberMonitor watch, ChangeNotification notice) {
         if (!(watch instanceof LeasedMember member)) {
             return;
         }
-        boolean repeats = notices++ < MAX_REPEATED_NOTICES || watch.missed() == 0;
+        boolean repeats = notices++ < MAX_REPEATED_NOTICES || watch.missedRounds() == 0;
         Timers.Timed timer = new Timers.Timed() {
             @Override
             Timers.Priority priority() {
-                return watch.missed() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
+                return watch.missedRounds() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
             }
 
             @Override
@@ -185,25 +185,25 @@ final class Heartbeats implements MonitorActions {
     }
 
     @Override
-    public void missed(MemberMonitor watch) {
+    public void onRoundMissed(MemberMonitor watch) {
         meter.misses++;
         hosts.refresh(pinged(watch).place.host(), clock.getAsLong());
     }
 
     @Override
-    public void askPeers(MemberMonitor watch) {
-        questions.add(NodeMonitor.question(watch));
+    public void requestPeerProbes(MemberMonitor watch) {
+        questions.add(NodeMonitor.probeRequest(watch));
     }
 
     @Override
-    public void disconnected(MemberMonitor watch, Availability availability) {
-        disconnected.put(NodeMonitor.question(watch), availability);
+    public void onDisconnected(MemberMonitor watch, Availability availability) {
+        disconnected.put(NodeMonitor.probeRequest(watch), availability);
     }
 
     @Override
     public void suspect(MemberMonitor watch, LeaveReason reason) {
         meter.reports++;
-        suspected.add(NodeMonitor.target(watch, evidence(watch)));
+        suspected.add(NodeMonitor.removal(watch, evidence(watch)));
     }
 
     @Override
@@ -211,7 +211,7 @@ final class Heartbeats implements MonitorActions {
         boolean onlyMissing = state == PeerMessage.SeatState.MISSING;
         meter.reports += onlyMissing ? 0 : 1;
         seatReports.add(new PeerMessage.SeatReport(
-                watch.seat(), state, NodeMonitor.target(watch, onlyMissing ? Evidence.NONE : evidence(watch))));
+                watch.seat(), state, NodeMonitor.removal(watch, onlyMissing ? Evidence.NONE : evidence(watch))));
     }
 
     private Evidence evidence(MemberMonitor watch) {
@@ -230,7 +230,7 @@ final class Heartbeats implements MonitorActions {
     }
 
     @Override
-    public void sooner(MemberMonitor watch) {
+    public void reschedule(MemberMonitor watch) {
         timers.set(pinged(watch).timer, watch.dueNanos());
     }
 
@@ -248,7 +248,7 @@ final class Heartbeats implements MonitorActions {
     /** Sends the other collected reports, and clears them. */
     void tell(MonitorListener listener) {
         if (!suspected.isEmpty()) {
-            List<Command.Target> told = suspected;
+            List<Command.Removal> told = suspected;
             suspected = new ArrayList<>();
             listener.suspected(told);
         }
@@ -267,7 +267,7 @@ final class Heartbeats implements MonitorActions {
             disconnected.clear();
         }
         if (!questions.isEmpty()) {
-            List<PeerMessage.Question> told = questions;
+            List<PeerMessage.ProbeRequest> told = questions;
             questions = new ArrayList<>();
             listener.ask(told);
         }

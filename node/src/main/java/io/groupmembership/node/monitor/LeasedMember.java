@@ -62,7 +62,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
             return Timers.Priority.URGENT;
         }
         if (fingerprint() == OwnState.NEEDS_STREAM) {
-            return missed() > 0 ? Timers.Priority.WORKING_BUT_SILENT : Timers.Priority.WORKING;
+            return missedRounds() > 0 ? Timers.Priority.WORKING_BUT_SILENT : Timers.Priority.WORKING;
         }
         // a member that needs TCP leaves one ping a minute unanswered
         return path.isUnanswered() && !isCarriedByTcp() ? Timers.Priority.SILENT : super.priority();
@@ -77,7 +77,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
     void noteLapse(long nowNanos) {
         if (nowNanos >= confirmedUntilNanos) {
             confirmedUntilNanos = Long.MAX_VALUE;
-            wire.meter().lapsedLeases += missed() == 0 && !isRevoked() && !isOneOfThree() ? 1 : 0;
+            wire.meter().lapsedLeases += missedRounds() == 0 && !isRevoked() && !isOneOfThree() ? 1 : 0;
         }
     }
 
@@ -99,14 +99,14 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
             wire.hosts().refresh(place.host(), wire.nowNanos());
             if (place.host().problem().isEmpty()) {
                 // the first lookup is in progress
-                unsent();
+                onSendFailed();
             }
             return;
         }
         wire.keys().renew(keys, member());
         offerNewKey();
         // with three seats, a ping is repeated so soon that a connection for each would be a flood
-        boolean mayUseTcp = !isOneOfThree() || missed() > 0 || isCarriedByTcp();
+        boolean mayUseTcp = !isOneOfThree() || missedRounds() > 0 || isCarriedByTcp();
         HeartbeatPath.Ping next = path.next(wire.nowNanos());
         HeartbeatPath.Ping by = mayUseTcp ? next : HeartbeatPath.Ping.BY_UDP;
         HeartbeatKey key = keys.next();
@@ -123,7 +123,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
             sent = room || (sent && !isCarriedByTcp());
         }
         if (!sent) {
-            unsent();
+            onSendFailed();
         }
     }
 
@@ -166,7 +166,7 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
 
     private void bePing(HeartbeatKey key, long sequence) {
         wire.out().bePing(key.id(), memberHash, incarnation(), epoch(), sequence, group.view, (int)
-                TimeUnit.NANOSECONDS.toMillis(partNanos()));
+                TimeUnit.NANOSECONDS.toMillis(pingSpacingNanos()));
         wire.out().setFingerprint(fingerprint());
         complete();
     }
@@ -229,10 +229,10 @@ final class LeasedMember extends PingedMember implements TcpConnection.Owner {
         noteLapse(wire.nowNanos());
         boolean byTcpBefore = isCarriedByTcp();
         long sentNanos = ack.memberSentNanos();
-        heartbeats.monitor().heard(this, ack.availability(), ack.epoch(), ack.sequence(), wire.nowNanos());
+        heartbeats.monitor().onAvailability(this, ack.availability(), ack.epoch(), ack.sequence(), wire.nowNanos());
         long leaseNanos =
-                heartbeats.monitor().acked(this, ack.epoch(), ack.sequence(), ack.answeredSequence(), wire.nowNanos());
-        if (leaseNanos == NodeMonitor.STRAY) {
+                heartbeats.monitor().onAck(this, ack.epoch(), ack.sequence(), ack.answeredSequence(), wire.nowNanos());
+        if (leaseNanos == NodeMonitor.IGNORED) {
             wire.meter().strayAcks++;
             return true;
         }

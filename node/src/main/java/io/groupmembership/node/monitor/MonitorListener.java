@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public interface MonitorListener {
     /** These members are gone. Never empty; repeated every second or interval until the state has changed. */
-    void suspected(List<Command.Target> targets);
+    void suspected(List<Command.Removal> targets);
 
     /** What seats know about members that have three. Never empty; repeated until the state has changed. */
     void seats(List<PeerMessage.SeatReport> reports);
@@ -25,16 +25,16 @@ public interface MonitorListener {
     void moveSeats(List<Command.SeatMove> moves);
 
     /** These members miss their heartbeats: can other nodes reach them? */
-    void ask(List<PeerMessage.Question> questions);
+    void ask(List<PeerMessage.ProbeRequest> questions);
 
     /** These members answer, but their agents can't use the API. Repeated in each round. */
-    default void disconnected(Map<PeerMessage.Question, Availability> members) {}
+    default void disconnected(Map<PeerMessage.ProbeRequest, Availability> members) {}
 
     /** By incarnation, the results of this node's own probes, and of others that have found a member disconnected. */
     default void probed(Map<Long, Availability> answers) {}
 
     /** This node's answers to another node's questions. */
-    void answer(String asker, List<PeerMessage.Finding> findings);
+    void answer(String asker, List<PeerMessage.ProbeResult> findings);
 
     /**
      * The loop is alive; called every tick.

@@ -3,7 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.detection.Concerns;
+import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.membership.detection.MonitoredMember;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +53,7 @@ final class PendingChanges {
     private Map<GroupKey, GroupPolicy> policies = new LinkedHashMap<>();
     private List<Long> nonces = new ArrayList<>();
     private List<NodeRecord> liveNodes = List.of();
-    private final Concerns concerns = new Concerns();
+    private final LastChangeIndex concerns = new LastChangeIndex();
     private boolean closed;
 
     void monitor(MonitoredMember member) {
@@ -126,10 +126,10 @@ final class PendingChanges {
         }
     }
 
-    void moveConcernsTo(Concerns ofLoop) {
+    void moveConcernsTo(LastChangeIndex ofLoop) {
         lock.lock();
         try {
-            concerns.moveTo(ofLoop);
+            concerns.drainTo(ofLoop);
         } finally {
             lock.unlock();
         }

@@ -26,7 +26,10 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
 
         @Override
         boolean isRoutine() {
-            return everHeard() && missed() == 0 && !isRevoked() && partNanos() >= MIN_ROUTINE_PART_NANOS;
+            return hasEverAnswered()
+                    && missedRounds() == 0
+                    && !isRevoked()
+                    && pingSpacingNanos() >= MIN_ROUTINE_PART_NANOS;
         }
 
         @Override
@@ -49,13 +52,13 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
         this.place = place;
     }
 
-    /** Sends a ping. If that is not possible now, {@link #unsent} reports it. */
+    /** Sends a ping. If that is not possible now, {@link #onSendFailed} reports it. */
     abstract void ping(long sequence);
 
     abstract boolean isCarriedByTcp();
 
     Timers.Priority priority() {
-        return missed() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
+        return missedRounds() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
     }
 
     /** Adds evidence that the rules don't have: failures to resolve the name or to connect. */

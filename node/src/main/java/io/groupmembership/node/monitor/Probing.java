@@ -68,7 +68,7 @@ final class Probing {
 
         @Override
         long take(long nowNanos) {
-            switch (probe.turn(nowNanos)) {
+            switch (probe.tick(nowNanos)) {
                 case PING -> place.target().ifPresent(target -> ping(target, nowNanos));
                 case FAILED -> {
                     if (connection.waiting) {
@@ -105,7 +105,7 @@ final class Probing {
         }
 
         private void reached(Availability availability) {
-            if (probe.answered()) {
+            if (probe.onAnswer()) {
                 found(this, availability);
             }
         }
@@ -156,7 +156,7 @@ final class Probing {
                 return false;
             }
             keys.answered(key);
-            if (isOwn() && probe.retryAfter(answer.availability(), wire.nowNanos())) {
+            if (isOwn() && probe.restartIfConnecting(answer.availability(), wire.nowNanos())) {
                 pings = 0;
                 timers.set(this, probe.dueNanos());
             } else if (pings > 1 || !answer.availability().isDisconnected() || !isOwn()) {
@@ -171,7 +171,7 @@ final class Probing {
     private final Timers timers;
     private final Map<Key, Probed> byIncarnation = new HashMap<>();
     private final Map<Long, Availability> answers = new HashMap<>();
-    private Map<String, List<PeerMessage.Finding>> findings = new LinkedHashMap<>();
+    private Map<String, List<PeerMessage.ProbeResult>> findings = new LinkedHashMap<>();
 
     Probing(Wire wire, Timers timers) {
         this.wire = wire;
@@ -225,7 +225,7 @@ final class Probing {
         }
         if (!probed.isOwn()) {
             findings.computeIfAbsent(probed.asker, asker -> new ArrayList<>())
-                    .add(new PeerMessage.Finding(
+                    .add(new PeerMessage.ProbeResult(
                             probed.member.incarnation(),
                             probed.member.assignmentEpoch(),
                             availability != Availability.SILENT));
@@ -244,7 +244,7 @@ final class Probing {
     /** Reports the findings, and clears them. */
     void tell(MonitorListener listener) {
         if (!findings.isEmpty()) {
-            Map<String, List<PeerMessage.Finding>> told = findings;
+            Map<String, List<PeerMessage.ProbeResult>> told = findings;
             findings = new LinkedHashMap<>();
             told.forEach(listener::answer);
         }

@@ -1,7 +1,7 @@
 package io.groupmembership.node.monitor;
 
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.detection.Concerns;
+import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.node.monitor.PendingChanges.Changes;
@@ -19,12 +19,12 @@ import java.util.function.LongSupplier;
 final class TakenChanges {
     private final NodeMonitor monitor;
     private final ViewNumbers groups;
-    private final Concerns concerns;
+    private final LastChangeIndex concerns;
     private List<NodeRecord> liveNodes = List.of();
     private Changes taken = Changes.NONE;
     private Iterator<Map.Entry<Long, Optional<MonitoredMember>>> inHand = Collections.emptyIterator();
 
-    TakenChanges(NodeMonitor monitor, ViewNumbers groups, Concerns concerns) {
+    TakenChanges(NodeMonitor monitor, ViewNumbers groups, LastChangeIndex concerns) {
         this.monitor = monitor;
         this.groups = groups;
         this.concerns = concerns;
@@ -48,7 +48,8 @@ final class TakenChanges {
                 liveNodes = taken.liveNodes();
                 monitor.setNodes(liveNodes);
             }
-            taken.fingerprints().forEach((incarnation, value) -> monitor.changed(incarnation, value, nowNanos));
+            taken.fingerprints()
+                    .forEach((incarnation, value) -> monitor.updateFingerprint(incarnation, value, nowNanos));
             if (taken.onlyThese()) {
                 monitor.reconcile(present(taken), nowNanos);
             }
@@ -58,14 +59,15 @@ final class TakenChanges {
         }
         for (int done = 0; done < most && inHand.hasNext(); done++) {
             Map.Entry<Long, Optional<MonitoredMember>> wish = inHand.next();
-            wish.getValue().ifPresentOrElse(member -> monitor(member, nowNanos), () -> monitor.gone(wish.getKey()));
+            wish.getValue()
+                    .ifPresentOrElse(member -> monitor(member, nowNanos), () -> monitor.stopMonitoring(wish.getKey()));
         }
         if (inHand.hasNext()) {
             return true;
         }
         followPolicies(nowNanos);
         // after everything that was applied before them, because they start this node's own lease
-        taken.nonces().forEach(monitor::ticked);
+        taken.nonces().forEach(monitor::onBeatApplied);
         taken = Changes.NONE;
         return false;
     }
@@ -76,7 +78,7 @@ final class TakenChanges {
      * have that policy.
      */
     private void followPolicies(long nowNanos) {
-        taken.policies().forEach((group, policy) -> monitor.policyChanged(group, policy, nowNanos));
+        taken.policies().forEach((group, policy) -> monitor.onPolicyChanged(group, policy, nowNanos));
     }
 
     private static List<MonitoredMember> present(Changes changes) {
@@ -84,7 +86,7 @@ final class TakenChanges {
     }
 
     private void monitor(MonitoredMember member, long nowNanos) {
-        var _ = monitor.assigned(member, nowNanos);
+        var _ = monitor.onAssigned(member, nowNanos);
         groups.changed(member.group(), member.view());
     }
 }

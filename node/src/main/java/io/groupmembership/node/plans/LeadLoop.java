@@ -1,14 +1,14 @@
 package io.groupmembership.node.plans;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
-import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.availability.FailoverCoordinator;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
@@ -29,10 +29,10 @@ public final class LeadLoop extends PlanLoop<LeadPlanner> {
     }
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         // a handover must not wait for the answer of a member that has left meanwhile
         change.left().forEach(left -> missed.found(left.member().incarnation(), Availability.SILENT));
-        List<Command> newTokens = Succession.newTokens(change);
+        List<Command> newTokens = FailoverCoordinator.newTokenCommands(change);
         if (!newTokens.isEmpty() && isLeading()) {
             successors.run(_ -> newTokens.forEach(command -> successors.propose(command, () -> {})));
         }
@@ -44,12 +44,12 @@ public final class LeadLoop extends PlanLoop<LeadPlanner> {
     }
 
     @Override
-    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
-        policyChanged(group, policy);
+    public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
+        onPolicyChanged(group, policy);
     }
 
     @Override
-    public void policyChanged(GroupKey group, GroupPolicy policy) {
+    public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
         if (planners.containsKey(group)) {
             changed(group);
         }
@@ -76,6 +76,6 @@ public final class LeadLoop extends PlanLoop<LeadPlanner> {
             planners.remove(group);
         }
         // like a client's request, which is refused unless all nodes know its format
-        return move.map(command -> raft.submit(new Request(Optional.empty(), command)));
+        return move.map(command -> raft.submit(new CommandRequest(Optional.empty(), command)));
     }
 }

@@ -2,8 +2,8 @@ package io.groupmembership.node.plans;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.availability.HeirCheck;
-import io.groupmembership.membership.availability.Prober;
+import io.groupmembership.membership.availability.AvailabilityProber;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.RaftRole;
@@ -70,15 +70,15 @@ public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable
         return term != NO_TERM;
     }
 
-    final HeirCheck newHeirCheck(GroupKey group) {
-        Prober prober = missed.prober(answer -> {
+    final TransfereeCheck newHeirCheck(GroupKey group) {
+        AvailabilityProber prober = missed.prober(answer -> {
             answers.add(() -> {
                 answer.run();
                 changed.add(group);
             });
             news.release();
         });
-        return new HeirCheck(group, prober, () -> raft.read(state -> state.policy(group)));
+        return new TransfereeCheck(group, prober, () -> raft.read(state -> state.policy(group)));
     }
 
     final void changed(GroupKey group) {
@@ -88,7 +88,7 @@ public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable
     }
 
     @Override
-    public final void groupForgotten(GroupKey group) {
+    public final void onGroupDropped(GroupKey group) {
         changed(group);
     }
 

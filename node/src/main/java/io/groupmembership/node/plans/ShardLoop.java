@@ -20,7 +20,7 @@ public final class ShardLoop extends PlanLoop<ShardPlanner> {
     }
 
     @Override
-    public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+    public void onShardsChanged(GroupKey group, Set<Long> incarnations) {
         changed(group);
     }
 

@@ -1,9 +1,9 @@
 package io.groupmembership.node.plans;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.availability.FailoverCoordinator;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.recent.MissedHeartbeats;
@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Runs {@link Succession} on a thread of its own. If too much waits, it drops tasks: monitors repeat their reports. */
+/** Runs {@link FailoverCoordinator} on a thread of its own. If too much waits, it drops tasks: monitors repeat their reports. */
 @Singleton
-public class Successors implements Succession.Log, AutoCloseable {
+public class Successors implements FailoverCoordinator.Log, AutoCloseable {
 
     private static final int MAX_WAITING = 4_096;
 
@@ -27,7 +27,7 @@ public class Successors implements Succession.Log, AutoCloseable {
     private static final long HANDOVER_TIMEOUT_MILLIS = 8_000;
 
     private final Replica replica;
-    private final Succession succession;
+    private final FailoverCoordinator succession;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1,
             1,
@@ -39,7 +39,7 @@ public class Successors implements Succession.Log, AutoCloseable {
 
     public Successors(Replica replica, MissedHeartbeats missed) {
         this.replica = replica;
-        succession = new Succession(this, missed.prober(thread));
+        succession = new FailoverCoordinator(this, missed.prober(thread));
     }
 
     /**
@@ -48,7 +48,8 @@ public class Successors implements Succession.Log, AutoCloseable {
      * @param isByKey whether only its heartbeat key has authorized the request, because the authority is unreachable
      */
     public CompletableFuture<Void> beforeHandover(GroupKey group, long incarnation, boolean isByKey) {
-        Function<MembershipState, Boolean> mustWait = state -> Succession.precedesHandover(state, group, incarnation);
+        Function<MembershipState, Boolean> mustWait =
+                state -> FailoverCoordinator.needsHandoverCheck(state, group, incarnation);
         CompletableFuture<Boolean> leads = replica.readAtOnce(mustWait)
                 .map(CompletableFuture::completedFuture)
                 // not on this class's thread: the goodbyes of a roll-out would fill its queue
@@ -73,7 +74,7 @@ public class Successors implements Succession.Log, AutoCloseable {
         return ready.completeOnTimeout(null, HANDOVER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    public void run(Consumer<Succession> task) {
+    public void run(Consumer<FailoverCoordinator> task) {
         thread.execute(() -> task.accept(succession));
     }
 
@@ -84,7 +85,8 @@ public class Successors implements Succession.Log, AutoCloseable {
 
     @Override
     public void propose(Command command, Runnable done) {
-        var _ = replica.submit(new Request(Optional.empty(), command)).whenCompleteAsync((_, _) -> done.run(), thread);
+        var _ = replica.submit(new CommandRequest(Optional.empty(), command))
+                .whenCompleteAsync((_, _) -> done.run(), thread);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -105,7 +105,7 @@ final class Founding {
                     FormatLevel level = FormatLevel.ofNumber(common);
                     return replica.read(MembershipState::level).includes(level)
                             ? CompletableFuture.completedFuture(true)
-                            : replica.submit(new Request(Optional.empty(), level.raisingCommand()))
+                            : replica.submit(new CommandRequest(Optional.empty(), level.raisingCommand()))
                                     .thenCompose(_ -> replica.barrier())
                                     .thenApply(_ -> true);
                 });

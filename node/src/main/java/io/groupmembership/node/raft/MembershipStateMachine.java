@@ -1,14 +1,14 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.ratis.AgreedConfiguration;
@@ -207,7 +207,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 .setServerRole(RaftPeerRole.LEADER)
                 .setLogData(stamped);
         try {
-            Entry entry = EntryCodec.decode(stamped.toByteArray());
+            LogEntry entry = EntryCodec.decode(stamped.toByteArray());
             urgency.appending(entry.batch(), System.nanoTime());
             return transaction.setStateMachineContext(entry).build();
         } catch (CorruptDataException e) {
@@ -221,7 +221,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto logEntry = transaction.getLogEntry();
         ByteString data = logEntry.getStateMachineLogEntry().getLogData();
-        Entry entry = transaction.getStateMachineContext() instanceof Entry decoded
+        LogEntry entry = transaction.getStateMachineContext() instanceof LogEntry decoded
                 ? decoded
                 : EntryCodec.decode(data.toByteArray());
         List<Result> results = holder.apply(entry, logEntry.getIndex());
@@ -281,7 +281,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         File file = snapshot.getFile().getPath().toFile();
         try (BufferedInputStream in = new BufferedInputStream(new FileInputStream(file), 1 << 16)) {
             TermIndex last = SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file);
-            holder.replace(() -> Snapshot.read(in, file.length(), clusterId), last.getIndex());
+            holder.replace(() -> SnapshotCodec.read(in, file.length(), clusterId), last.getIndex());
             setLastAppliedTermIndex(last);
             taker.startsAfter(last.getIndex());
             LOG.info("loaded the snapshot at entry {} ({} KiB)", last.getIndex(), file.length() >> 10);

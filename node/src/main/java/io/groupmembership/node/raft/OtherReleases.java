@@ -33,7 +33,7 @@ record OtherReleases(RaftServer.Division division, PeerQuestions questions) {
                 .thenApply(Optional::of)
                 .exceptionally(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         // the first release does not know the question
-                        ? Optional.of(FormatSupport.upTo(FormatLevel.LEASES))
+                        ? Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_1))
                         : Optional.empty());
     }
 }

@@ -85,7 +85,7 @@ final class PeerLink {
                         toSelf.accept(message);
                     } else {
                         // a report renews this node's lease, so other messages must not crowd it out
-                        send(peer, bytes, message instanceof PeerMessage.Report ? 2 * UNDER_WAY : UNDER_WAY);
+                        send(peer, bytes, message instanceof PeerMessage.NodeReport ? 2 * UNDER_WAY : UNDER_WAY);
                     }
                 });
     }

@@ -2,9 +2,9 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
@@ -357,15 +357,15 @@ public final class RaftNode implements Replica {
         LOG.info("waiting {} ms for the longest lease to expire before this cluster continues", leaseMillis);
         return CompletableFuture.runAsync(
                         () -> {}, CompletableFuture.delayedExecutor(leaseMillis, TimeUnit.MILLISECONDS))
-                .thenCompose(_ -> commit.submit(new Request(Optional.empty(), recoverCommand(own))))
+                .thenCompose(_ -> commit.submit(new CommandRequest(Optional.empty(), recoverCommand(own))))
                 .thenCompose(_ -> commit.barrier())
                 .thenAccept(_ -> epochReached = true);
     }
 
     /** The survivor is the only node, so only its own hold counts. */
     private Command recoverCommand(Recovery own) {
-        if (formats.allows(FormatLevel.TOKENS)
-                || holder.read(MembershipState::level).includes(FormatLevel.TOKENS)) {
+        if (formats.allows(FormatLevel.LEVEL_3)
+                || holder.read(MembershipState::level).includes(FormatLevel.LEVEL_3)) {
             return new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true);
         }
         // the older form renews no tokens; if no join counts as proven, all members join again and get new ones
@@ -469,7 +469,7 @@ public final class RaftNode implements Replica {
     // ---- Replica
 
     @Override
-    public CompletableFuture<Result> submit(Request request) {
+    public CompletableFuture<Result> submit(CommandRequest request) {
         Running now = running;
         if (now == null) {
             return notStarted();
@@ -478,7 +478,7 @@ public final class RaftNode implements Replica {
     }
 
     /** A refusal for lack of room counts only after a barrier: this node may not have applied a deletion yet. */
-    private static CompletableFuture<Result> submit(Request request, Running now) {
+    private static CompletableFuture<Result> submit(CommandRequest request, Running now) {
         return now.commit
                 .submit(request)
                 .exceptionallyCompose(failure -> failure instanceof FullException
@@ -555,7 +555,8 @@ public final class RaftNode implements Replica {
             return notStarted();
         }
         long sequence = leaderBatches.incrementAndGet();
-        Batch batch = new Batch(leaderOrigin, sequence, sequence, List.of(new Request(Optional.empty(), command)));
+        Batch batch =
+                new Batch(leaderOrigin, sequence, sequence, List.of(new CommandRequest(Optional.empty(), command)));
         return now.sender
                 .appendInTerm(term, UnsafeByteOperations.unsafeWrap(EntryCodec.encode(batch)))
                 .thenApply(reply ->

@@ -1,8 +1,8 @@
 package io.groupmembership.node.recent;
 
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.availability.Diagnosis;
-import io.groupmembership.membership.availability.ReportedMembers.Report;
+import io.groupmembership.membership.availability.GroupDiagnosis;
+import io.groupmembership.membership.availability.UnavailableMembers.Report;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Runs the {@link Diagnosis} of groups, and remembers since when each has had its problem. Thread-safe; it blocks. */
+/** Runs the {@link GroupDiagnosis} of groups, and remembers since when each has had its problem. Thread-safe; it blocks. */
 @Singleton
 public class CurrentProblems {
 
@@ -63,7 +63,7 @@ public class CurrentProblems {
     }
 
     private List<GroupProblem> of(MembershipState state, GroupKey group, Map<Long, Report> reports) {
-        return new Diagnosis(
+        return new GroupDiagnosis(
                         state,
                         group,
                         reports,

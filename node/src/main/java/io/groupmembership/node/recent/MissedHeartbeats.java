@@ -2,9 +2,9 @@ package io.groupmembership.node.recent;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.availability.Prober;
-import io.groupmembership.membership.availability.ReportedMembers;
-import io.groupmembership.membership.availability.ReportedMembers.Report;
+import io.groupmembership.membership.availability.AvailabilityProber;
+import io.groupmembership.membership.availability.UnavailableMembers;
+import io.groupmembership.membership.availability.UnavailableMembers.Report;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What this node knows about members that may be unable to work: the {@link ReportedMembers}, and its own probes.
+ * What this node knows about members that may be unable to work: the {@link UnavailableMembers}, and its own probes.
  *
  * <p>Thread-safe; times are those of {@link System#nanoTime}.
  */
@@ -30,7 +30,7 @@ public class MissedHeartbeats {
     /** Ends a probe that the detector has dropped. It allows for an idle agent that connects first. */
     private static final long PROBE_TIMEOUT_MILLIS = 4_500;
 
-    private final ReportedMembers reported = new ReportedMembers();
+    private final UnavailableMembers reported = new UnavailableMembers();
     private final Map<Long, CompletableFuture<Availability>> probes = new ConcurrentHashMap<>();
     private volatile Consumer<MonitoredMember> prober = _ -> {};
 
@@ -48,13 +48,13 @@ public class MissedHeartbeats {
         }
         var _ = answer.completeOnTimeout(Availability.SILENT, PROBE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> probes.remove(member.incarnation(), answer));
-        prober.accept(new MonitoredMember(group, member, Prober.POLICY, 0));
+        prober.accept(new MonitoredMember(group, member, AvailabilityProber.POLICY, 0));
         return answer;
     }
 
     /** @param answers runs each answer on the thread that has asked */
-    public Prober prober(Executor answers) {
-        return new Prober() {
+    public AvailabilityProber prober(Executor answers) {
+        return new AvailabilityProber() {
             @Override
             public void probe(GroupKey group, Member member, Consumer<Availability> answer) {
                 var _ = MissedHeartbeats.this.probe(group, member).thenAcceptAsync(answer, answers);
@@ -73,15 +73,15 @@ public class MissedHeartbeats {
     public void found(long incarnation, Availability availability) {
         if (availability.isDisconnected()) {
             synchronized (this) {
-                reported.answered(incarnation, availability);
+                reported.onAnswer(incarnation, availability);
             }
         }
         Optional.ofNullable(probes.remove(incarnation)).ifPresent(answer -> answer.complete(availability));
     }
 
     /** Records a monitor's questions. */
-    public synchronized void asked(PeerMessage.Questions questions, MembershipState state, long nowNanos) {
-        reported.asked(questions, state, nowNanos);
+    public synchronized void asked(PeerMessage.ProbeRequests questions, MembershipState state, long nowNanos) {
+        reported.onProbeRequests(questions, state, nowNanos);
     }
 
     /** The members that are missing heartbeats now. One that has come back is listed for up to another round. */

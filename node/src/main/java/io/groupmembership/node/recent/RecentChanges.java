@@ -94,7 +94,7 @@ public class RecentChanges implements StateListener {
     }
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         add(Change.of(change, replica.read(state -> state.changedAtMillis(change.group()))));
     }
 

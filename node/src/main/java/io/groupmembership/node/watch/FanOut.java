@@ -69,7 +69,7 @@ class FanOut implements StateListener {
     // ---- on the thread that applies entries
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         if (!interest.isEmpty()) {
             ofThisEntry.add(change);
         }
@@ -80,7 +80,7 @@ class FanOut implements StateListener {
      * one.
      */
     @Override
-    public void groupForgotten(GroupKey group) {
+    public void onGroupDropped(GroupKey group) {
         if (interest.has(new Watched.Group(group))
                 || !interest.selections(group).isEmpty()) {
             feed.lose();
@@ -100,7 +100,7 @@ class FanOut implements StateListener {
     }
 
     @Override
-    public void recovered() {
+    public void onRecovered() {
         feed.lose();
         LockSupport.unpark(thread);
     }

@@ -1,9 +1,9 @@
 package io.groupmembership.node.watch;
 
-import io.groupmembership.membership.KeyPosition;
-import io.groupmembership.membership.KvEntry;
-import io.groupmembership.membership.state.KeyCursor;
-import io.groupmembership.membership.state.KeyCursor.Event;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.kv.KvEntry;
+import io.groupmembership.membership.state.KeyWatchCursor;
+import io.groupmembership.membership.state.KeyWatchCursor.Event;
 import io.groupmembership.node.http.StrictJson;
 import io.groupmembership.protocol.api.Keys;
 import io.vertx.core.buffer.Buffer;
@@ -55,7 +55,7 @@ final class KeyEvents {
     }
 
     /** Has a new id, so that the watcher of a quiet key can resume although other keys fill the history. */
-    static Buffer keepAlive(KeyCursor cursor) {
+    static Buffer keepAlive(KeyWatchCursor cursor) {
         return Buffer.buffer(": keepalive\nid: " + cursor.position().id() + "\n\n");
     }
 }

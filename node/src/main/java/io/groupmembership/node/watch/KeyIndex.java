@@ -1,6 +1,6 @@
 package io.groupmembership.node.watch;
 
-import io.groupmembership.membership.state.KeyCursor.Selection;
+import io.groupmembership.membership.state.KeyWatchCursor.Selection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.groupmembership.node.watch;
 
-import io.groupmembership.membership.KeyChange;
-import io.groupmembership.membership.KeyPosition;
-import io.groupmembership.membership.state.KeyCursor;
+import io.groupmembership.membership.kv.KeyChange;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.state.KeyWatchCursor;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.http.EncodedBody;
 import io.groupmembership.node.http.Problems;
@@ -68,7 +68,7 @@ class KeyWatchers implements StateListener {
     private static final class KeyWatcher {
         final EventResponse stream;
         final boolean stale;
-        KeyCursor cursor;
+        KeyWatchCursor cursor;
 
         /** If false, none of its keys has changed between its cursor and {@code announced}. */
         boolean behind = true;
@@ -79,7 +79,7 @@ class KeyWatchers implements StateListener {
         boolean greeted;
         long sentNanos;
 
-        KeyWatcher(EventResponse stream, boolean stale, KeyCursor cursor) {
+        KeyWatcher(EventResponse stream, boolean stale, KeyWatchCursor cursor) {
             this.stream = stream;
             this.stale = stale;
             this.cursor = cursor;
@@ -87,7 +87,7 @@ class KeyWatchers implements StateListener {
     }
 
     /** @param body empty if there is no room for it */
-    private record Encoded(KeyCursor from, KeyCursor.Step step, Optional<EncodedBody> body) {}
+    private record Encoded(KeyWatchCursor from, KeyWatchCursor.Step step, Optional<EncodedBody> body) {}
 
     /** @param keys empty if the history no longer has all changes */
     private record Changed(Optional<Set<String>> keys, KeyPosition upTo) {}
@@ -109,7 +109,7 @@ class KeyWatchers implements StateListener {
     // ---- from any thread
 
     /** The stream must be counted in {@link WatchStats}. Nothing is sent before {@link #begin}. */
-    void add(EventResponse stream, KeyCursor cursor, boolean stale) {
+    void add(EventResponse stream, KeyWatchCursor cursor, boolean stale) {
         run(() -> {
             KeyWatcher watcher = new KeyWatcher(stream, stale, cursor);
             watchers.put(stream, watcher);
@@ -199,8 +199,8 @@ class KeyWatchers implements StateListener {
         }
     }
 
-    private Encoded encode(KeyCursor cursor) {
-        KeyCursor.Step step = replica.read(state -> cursor.step(state, STEP_BYTES));
+    private Encoded encode(KeyWatchCursor cursor) {
+        KeyWatchCursor.Step step = replica.read(state -> cursor.step(state, STEP_BYTES));
         Object key = KeyEvents.identity(step.events());
         try {
             return new Encoded(
@@ -217,8 +217,8 @@ class KeyWatchers implements StateListener {
             starved.add(watcher);
             return;
         }
-        List<KeyCursor.Event> events = encoded.step.events();
-        boolean reset = !events.isEmpty() && events.getFirst() instanceof KeyCursor.Event.Reset;
+        List<KeyWatchCursor.Event> events = encoded.step.events();
+        boolean reset = !events.isEmpty() && events.getFirst() instanceof KeyWatchCursor.Event.Reset;
         if (reset && !watcher.cursor.position().equals(KeyPosition.NONE)) {
             stats.countReset();
         }

@@ -129,12 +129,12 @@ class MemberWatchers implements StateListener {
     }
 
     @Override
-    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
+    public void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {
         incarnations.forEach(incarnation -> fallBehind(watchers.get(incarnation)));
     }
 
     @Override
-    public void gone(GroupKey group, Member member) {
+    public void onRemoved(GroupKey group, Member member) {
         fallBehind(watchers.get(member.incarnation()));
     }
 

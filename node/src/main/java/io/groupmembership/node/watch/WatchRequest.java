@@ -1,6 +1,6 @@
 package io.groupmembership.node.watch;
 
-import io.groupmembership.membership.KeyPosition;
+import io.groupmembership.membership.kv.KeyPosition;
 import io.groupmembership.node.http.Problems;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.groupmembership.node.watch;
 
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KeyPosition;
-import io.groupmembership.membership.state.KeyCursor;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.state.KeyWatchCursor;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.OpenFiles;
 import io.groupmembership.node.api.groups.MetadataFilter;
@@ -156,16 +156,16 @@ public class WatchRoutes {
     private void watchPrefix(RoutingContext http) {
         KeyParameters.refuse(http, "after", "can't be combined with watch");
         String namespace = ResourceNames.namespace(http.pathParam("namespace"));
-        watchKeys(http, new KeyCursor.Selection(namespace + "/" + KeyParameters.prefix(http), true));
+        watchKeys(http, new KeyWatchCursor.Selection(namespace + "/" + KeyParameters.prefix(http), true));
     }
 
     private void watchKey(RoutingContext http) {
         KeyParameters.refuse(http, "prefix", "needs the path of the list: .../kv?watch=true&prefix=PREFIX");
         String key = ResourceNames.storeKey(http.pathParam("namespace"), http.pathParam("key"));
-        watchKeys(http, new KeyCursor.Selection(key, false));
+        watchKeys(http, new KeyWatchCursor.Selection(key, false));
     }
 
-    private void watchKeys(RoutingContext http, KeyCursor.Selection selection) {
+    private void watchKeys(RoutingContext http, KeyWatchCursor.Selection selection) {
         KeyParameters.refuseMistakenConditions(http);
         KeyPosition position =
                 WatchRequest.keyPosition(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
@@ -176,7 +176,7 @@ public class WatchRoutes {
         takePlace(http, stale);
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
         EventResponse stream = new EventResponse(http, context);
-        keyWatchers.add(stream, new KeyCursor(selection, position), stale);
+        keyWatchers.add(stream, new KeyWatchCursor(selection, position), stale);
         Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
         Answers.whenOver(http, end);
         rechecks.ofWatcher(http, end);

@@ -8,8 +8,8 @@ import static org.hamcrest.Matchers.hasSize;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
 import io.groupmembership.node.api.OwnDirectory;
@@ -76,7 +76,7 @@ class AdminApiTest {
         BackupFrame.copySnapshot(in, header, snapshot);
         assertThat(header.nodeId()).isEqualTo("node-1");
         byte[] bytes = snapshot.toByteArray();
-        assertThat(Snapshot.verify(new ByteArrayInputStream(bytes), bytes.length))
+        assertThat(SnapshotCodec.verify(new ByteArrayInputStream(bytes), bytes.length))
                 .isEqualTo(UUID.fromString(header.clusterId()));
         admin().post("/v1/backup").then().statusCode(405).header("Allow", equalTo("GET"));
     }

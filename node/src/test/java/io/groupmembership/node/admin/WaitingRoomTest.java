@@ -3,7 +3,7 @@ package io.groupmembership.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.node.http.StrictJson;
 import io.groupmembership.node.identity.Volume;
 import io.groupmembership.node.tls.NodeTls;
@@ -170,7 +170,7 @@ class WaitingRoomTest {
     private static byte[] backup() throws IOException {
         UUID clusterId = UUID.randomUUID();
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-        Snapshot.write(new MembershipState(clusterId), snapshot);
+        SnapshotCodec.write(new MembershipState(clusterId), snapshot);
         return framed(clusterId, snapshot.toByteArray());
     }
 

@@ -51,7 +51,7 @@ class CommandResultApiTest {
     @ParameterizedTest
     @CsvSource({"0, 0, 0.0 s", "7, 3200, 3.2 s", "137, 61000, 1 min 1 s", "-1, 90060000, 25 h 1 min"})
     void theResultIsRecordedWithTheRemovalAndTheTerm(int exitCode, int millis, String time) {
-        replica.submitTogether(List.of(FormatLevel.SEAT_MOVES.raisingCommand()));
+        replica.submitTogether(List.of(FormatLevel.LEVEL_8.raisingCommand()));
         given().delete(path + "/members/a?incarnation=" + join() + "&exitCode=" + exitCode + "&ranMillis=" + millis)
                 .then()
                 .statusCode(200);

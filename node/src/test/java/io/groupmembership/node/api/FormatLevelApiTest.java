@@ -41,7 +41,7 @@ class FormatLevelApiTest {
     @Test
     void anUpgradeIsCompletedOnlyIfAllNodesAllowTheLatestLevel() {
         int latest = FormatLevel.LATEST.number();
-        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.AMENDMENTS)));
+        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_2)));
         completeUpgrade().statusCode(409).body("detail", containsString("node-1 runs an older release"));
         replica.setFormats(Optional.of(FormatSupport.ofThisRelease(OptionalInt.of(5))));
         completeUpgrade().statusCode(409).body("detail", containsString("node-1 holds the cluster at level 5"));
@@ -71,7 +71,7 @@ class FormatLevelApiTest {
                 .body("nodes[0].knownFormatLevel", equalTo(8))
                 .body("nodes[0].maxFormatLevel", nullValue());
 
-        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEASES)));
+        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_1)));
         drain("a")
                 .statusCode(409)
                 .body("type", endsWith(":older-node"))
@@ -106,7 +106,7 @@ class FormatLevelApiTest {
         putIfLeader(token).statusCode(201);
         nodes().body("formatLevel", equalTo(5));
 
-        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.CONDITIONS)));
+        replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_5)));
         putPolicy(100, 4).statusCode(409).body("type", endsWith(":older-node"));
         putPolicy(1_000, 5).statusCode(200).body("seats", nullValue()).body("warning", containsString("level 6"));
 

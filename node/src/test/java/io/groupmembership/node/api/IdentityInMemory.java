@@ -35,7 +35,7 @@ public class IdentityInMemory {
     @Produces
     @Singleton
     ClusterTiming timing() {
-        return ClusterTiming.USUAL;
+        return ClusterTiming.DEFAULT;
     }
 
     @Produces

@@ -2,12 +2,12 @@ package io.groupmembership.node.api;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.EventBuffer;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.RecordedEvents;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.configuration.RaftAdministration;
@@ -100,7 +100,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     private void register() {
-        apply(List.of(new Request(
+        apply(List.of(new CommandRequest(
                 Optional.empty(),
                 new Command.NodeUp(
                         "node-1",
@@ -116,7 +116,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
-    public CompletableFuture<Result> submit(Request request) {
+    public CompletableFuture<Result> submit(CommandRequest request) {
         return new FormatGate(this, this::append).submit(request);
     }
 
@@ -130,7 +130,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
         formats = answer;
     }
 
-    private CompletableFuture<Result> append(Request request) {
+    private CompletableFuture<Result> append(CommandRequest request) {
         if (failing.remove(request.command().getClass())) {
             return CompletableFuture.failedFuture(new UnavailableException("no majority of the nodes answered", false));
         }
@@ -146,8 +146,8 @@ public class InMemoryReplica implements Replica, RaftAdministration {
 
     /** Applies commands as one entry, as group commit does. */
     public void submitTogether(List<Command> commands) {
-        List<Request> requests = commands.stream()
-                .map(command -> new Request(Optional.empty(), command))
+        List<CommandRequest> requests = commands.stream()
+                .map(command -> new CommandRequest(Optional.empty(), command))
                 .toList();
         CompletableFuture.runAsync(() -> apply(requests), log).join();
     }
@@ -170,15 +170,15 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     /** Applies requests as the next entry. */
-    private List<Result> apply(List<Request> requests) {
+    private List<Result> apply(List<CommandRequest> requests) {
         List<Result> results;
-        RecordedEvents events = new RecordedEvents();
+        EventBuffer events = new EventBuffer();
         long applied;
         lock.writeLock().lock();
         try {
             applied = index++;
             Batch batch = new Batch(ORIGIN, applied, applied, requests);
-            results = state.apply(new Entry("node-1", System.currentTimeMillis(), batch), applied, events);
+            results = state.apply(new LogEntry("node-1", System.currentTimeMillis(), batch), applied, events);
         } finally {
             lock.writeLock().unlock();
         }
@@ -196,9 +196,10 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                             lock.writeLock().lock();
                             try {
                                 commands.forEach(command -> {
-                                    Request request = new Request(Optional.empty(), command);
+                                    CommandRequest request = new CommandRequest(Optional.empty(), command);
                                     state.apply(
-                                            new Entry("node-1", 0, new Batch(ORIGIN, index, index, List.of(request))),
+                                            new LogEntry(
+                                                    "node-1", 0, new Batch(ORIGIN, index, index, List.of(request))),
                                             index,
                                             EventSink.NONE);
                                     index++;

@@ -83,7 +83,7 @@ class KeptAndDeletedApiTest {
 
     private void crash() {
         Member a = replica.read(state -> state.member(WEB, "a")).orElseThrow();
-        replica.submitTogether(List.of(new Command.Remove(List.of(new Command.Target(
+        replica.submitTogether(List.of(new Command.Remove(List.of(new Command.Removal(
                 WEB, "a", a.incarnation(), a.assignmentEpoch(), LeaveReason.CRASHED, Evidence.NONE)))));
     }
 

@@ -315,7 +315,7 @@ class MembersApiTest {
     }
 
     private void crashed(String memberId, long incarnation) {
-        replica.submitTogether(List.of(new Command.Remove(List.of(new Command.Target(
+        replica.submitTogether(List.of(new Command.Remove(List.of(new Command.Removal(
                 new GroupKey("default", group), memberId, incarnation, 1, LeaveReason.CRASHED, Evidence.NONE)))));
     }
 
@@ -544,7 +544,7 @@ class MembersApiTest {
         Member member = replica.read(state -> state.member(key, memberId)).orElseThrow();
         Revocation revocation = member.revocation();
         assertThat(revocation).isNotNull();
-        replica.submitTogether(List.of(new Command.Remove(List.of(new Command.Target(
+        replica.submitTogether(List.of(new Command.Remove(List.of(new Command.Removal(
                 key,
                 memberId,
                 member.incarnation(),

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;

@@ -8,8 +8,8 @@ import static org.hamcrest.Matchers.endsWith;
 import static org.hamcrest.Matchers.equalTo;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.kv.KvCondition;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.QuarkusTestProfile;
 import io.quarkus.test.junit.TestProfile;
@@ -72,7 +72,8 @@ class NamespacesApiTest {
 
     /** As an earlier release would have let it in. */
     private void store(String key, int bytes) {
-        replica.submit(new Request(Optional.empty(), new Command.KvPut(key, new byte[bytes], new KvCondition.Always())))
+        replica.submit(new CommandRequest(
+                        Optional.empty(), new Command.KvPut(key, new byte[bytes], new KvCondition.Always())))
                 .join();
     }
 

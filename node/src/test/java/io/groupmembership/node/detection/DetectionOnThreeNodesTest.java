@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
@@ -12,7 +13,6 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
@@ -169,7 +169,7 @@ class DetectionOnThreeNodesTest {
         untilAllAreLive();
         Evidence.Probe cause = new Evidence.Probe("node-1", "pod", "its pod was deleted");
         nodes.values()
-                .forEach(node -> node.leaderDuty.setExplainer(target -> new Command.Target(
+                .forEach(node -> node.leaderDuty.setExplainer(target -> new Command.Removal(
                         target.group(),
                         target.memberId(),
                         target.incarnation(),
@@ -186,10 +186,10 @@ class DetectionOnThreeNodesTest {
             // these raise the format level, and a node that has just started counts as silent for half a second
             await().atMost(TestCluster.PATIENCE)
                     .ignoreExceptionsMatching(failure -> failure.getCause() instanceof FormatLevelException)
-                    .untilAsserted(() ->
-                            raft.submit(new Request(Optional.empty(), command)).join());
+                    .untilAsserted(() -> raft.submit(new CommandRequest(Optional.empty(), command))
+                            .join());
         }
-        Command.Target target = target("a");
+        Command.Removal target = target("a");
 
         await().atMost(TestCluster.PATIENCE).until(() -> {
             node("node-1")
@@ -213,9 +213,9 @@ class DetectionOnThreeNodesTest {
         RaftNode raft = node("node-1").raft;
         raft.submit(join("a")).join();
         Member member = member("a");
-        PeerMessage.Question question =
-                new PeerMessage.Question(GROUP, "a", member.incarnation(), member.assignmentEpoch());
-        PeerMessage.Question old = new PeerMessage.Question(GROUP, "a", member.incarnation() + 1, 1);
+        PeerMessage.ProbeRequest question =
+                new PeerMessage.ProbeRequest(GROUP, "a", member.incarnation(), member.assignmentEpoch());
+        PeerMessage.ProbeRequest old = new PeerMessage.ProbeRequest(GROUP, "a", member.incarnation() + 1, 1);
         // When it is asked, as often as it takes to be heard
         await().atMost(TestCluster.PATIENCE).until(() -> {
             node("node-1").talk.ask(List.of(old, question));
@@ -226,7 +226,8 @@ class DetectionOnThreeNodesTest {
         assertThat(node("node-1").detector.probed).isEmpty();
         assertThat(node("node-2").detector.probed).containsOnly("node-1 asks for " + member.incarnation());
         // When
-        PeerMessage.Finding finding = new PeerMessage.Finding(member.incarnation(), member.assignmentEpoch(), true);
+        PeerMessage.ProbeResult finding =
+                new PeerMessage.ProbeResult(member.incarnation(), member.assignmentEpoch(), true);
         await().atMost(TestCluster.PATIENCE).until(() -> {
             node("node-2").talk.answer("node-1", List.of(finding));
             return !node("node-1").detector.findings.isEmpty();
@@ -236,19 +237,19 @@ class DetectionOnThreeNodesTest {
         assertThat(node("node-3").detector.findings).isEmpty();
     }
 
-    private static Request putPolicy() {
-        return new Request(
+    private static CommandRequest putPolicy() {
+        return new CommandRequest(
                 Optional.empty(),
                 new Command.PutPolicy(GROUP, new GroupPolicy(GroupPolicy.MAX_INTERVAL_MILLIS, 3, 100)));
     }
 
-    private static Request join(String... memberIds) {
+    private static CommandRequest join(String... memberIds) {
         List<Command.Joiner> joiners = List.of(memberIds).stream()
                 .map(memberId -> new Command.Joiner(
                         MemberSpec.of(memberId, "h:1", HeartbeatMode.TCP, "h:1", Optional.empty(), Map.of()),
                         OptionalLong.empty()))
                 .toList();
-        return new Request(Optional.empty(), new Command.Join(GROUP, joiners));
+        return new CommandRequest(Optional.empty(), new Command.Join(GROUP, joiners));
     }
 
     private GroupView view() {
@@ -261,9 +262,9 @@ class DetectionOnThreeNodesTest {
                 .orElseThrow();
     }
 
-    private Command.Target target(String memberId) {
+    private Command.Removal target(String memberId) {
         Member member = member(memberId);
-        return new Command.Target(
+        return new Command.Removal(
                 GROUP,
                 memberId,
                 member.incarnation(),
@@ -326,7 +327,7 @@ class DetectionOnThreeNodesTest {
 
         boolean hasHeardOfMissing(String ofNode) {
             return heard.stream()
-                    .anyMatch(message -> message instanceof PeerMessage.Report report
+                    .anyMatch(message -> message instanceof PeerMessage.NodeReport report
                             && report.beat().nodeId().equals(ofNode)
                             && report.missing().containsKey(GROUP));
         }
@@ -335,7 +336,7 @@ class DetectionOnThreeNodesTest {
             return heard.stream()
                     .filter(PeerMessage.Suspicions.class::isInstance)
                     .flatMap(message -> ((PeerMessage.Suspicions) message).targets().stream())
-                    .map(Command.Target::memberId)
+                    .map(Command.Removal::memberId)
                     .toList();
         }
 
@@ -350,7 +351,7 @@ class DetectionOnThreeNodesTest {
     private static final class Detector implements FailureDetector {
         private final ConcurrentLinkedQueue<Long> ticked = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<String> probed = new ConcurrentLinkedQueue<>();
-        private final ConcurrentLinkedQueue<PeerMessage.Finding> findings = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<PeerMessage.ProbeResult> findings = new ConcurrentLinkedQueue<>();
         private volatile Set<String> live = Set.of();
 
         @Override
@@ -390,7 +391,7 @@ class DetectionOnThreeNodesTest {
         }
 
         @Override
-        public void probed(String by, List<PeerMessage.Finding> found) {
+        public void probed(String by, List<PeerMessage.ProbeResult> found) {
             findings.addAll(found);
         }
 

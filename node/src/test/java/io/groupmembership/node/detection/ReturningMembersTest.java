@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.KeptMembers;
-import io.groupmembership.membership.state.KeptMembers.Kept;
+import io.groupmembership.membership.state.KeptMembers.KeptMember;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.HeartbeatMode;
 import java.time.Duration;
@@ -56,7 +56,7 @@ class ReturningMembersTest implements ReturningMembers.Actions {
     }
 
     @Override
-    public void join(Kept kept) {
+    public void join(KeptMember kept) {
         joined.add(kept.spec().memberId());
         KeptMembers.rejoin(state, kept).ifPresent(this::submit);
     }
@@ -64,16 +64,16 @@ class ReturningMembersTest implements ReturningMembers.Actions {
     @Override
     public void submit(Command command) {
         index++;
-        Batch batch = new Batch(7, index, index, List.of(new Request(Optional.empty(), command)));
-        state.apply(new Entry("node-1", 0, batch), index, EventSink.NONE);
+        Batch batch = new Batch(7, index, index, List.of(new CommandRequest(Optional.empty(), command)));
+        state.apply(new LogEntry("node-1", 0, batch), index, EventSink.NONE);
     }
 
     private void pass(Duration time) {
         for (long left = time.dividedBy(STEP); left > 0; left--) {
             nowNanos += STEP.toNanos();
             returning.turn(nowNanos);
-            List<PeerMessage.Finding> findings = probes.stream()
-                    .map(member -> new PeerMessage.Finding(
+            List<PeerMessage.ProbeResult> findings = probes.stream()
+                    .map(member -> new PeerMessage.ProbeResult(
                             member.incarnation(), member.assignmentEpoch(), answering.contains(member.memberId())))
                     .toList();
             if (tellsFindings) {

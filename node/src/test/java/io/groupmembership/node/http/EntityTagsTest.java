@@ -3,7 +3,7 @@ package io.groupmembership.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.kv.KvCondition;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -61,7 +61,7 @@ class ConnectionHeartbeatTest {
             assertThat(watching.reportsOf(1)).isEmpty();
         }
         // When it is closed
-        Command.Target report = watching.awaitReportOf(1);
+        Command.Removal report = watching.awaitReportOf(1);
         // Then
         assertThat(report.reason()).isEqualTo(LeaveReason.CRASHED);
         assertThat(report.evidence().lastAckMillisAgo()).isNotNegative();
@@ -134,7 +134,8 @@ class ConnectionHeartbeatTest {
                 named.awaitAcks(6);
                 await().atMost(GENEROUS)
                         .untilAsserted(() -> assertThat(named.answers())
-                                .containsExactly(new Watching.Answer("node-2", new PeerMessage.Finding(2, 1, true))));
+                                .containsExactly(
+                                        new Watching.Answer("node-2", new PeerMessage.ProbeResult(2, 1, true))));
                 assertThat(named.reportsOf(1)).isEmpty();
             }
             assertThat(named.awaitReportOf(1).evidence().probes())
@@ -207,8 +208,8 @@ class ConnectionHeartbeatTest {
             await().atMost(GENEROUS).until(() -> watching.answers().size() == 2);
             assertThat(watching.answers())
                     .containsExactlyInAnyOrder(
-                            new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, true)),
-                            new Watching.Answer("node-2", new PeerMessage.Finding(2, 1, false)));
+                            new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)),
+                            new Watching.Answer("node-2", new PeerMessage.ProbeResult(2, 1, false)));
             assertThat(watching.detector.stats().openConnections()).isZero();
         }
     }

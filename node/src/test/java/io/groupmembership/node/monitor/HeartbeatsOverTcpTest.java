@@ -204,7 +204,7 @@ class HeartbeatsOverTcpTest {
         Duration found = stepped.passUntil(() -> !watching.answers().isEmpty());
         // Then
         assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, true)));
+                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)));
         assertThat(found).isLessThanOrEqualTo(PART.plus(STEP.multipliedBy(2)));
         awaitNoConnection();
     }

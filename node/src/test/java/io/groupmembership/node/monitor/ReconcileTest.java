@@ -130,7 +130,7 @@ class ReconcileTest {
         watching.detector.stopBeating();
         // Then one that had begun may still come
         int beats = watching.beats();
-        await().during(Duration.ofMillis(3 * ClusterTiming.USUAL.tickMillis()))
+        await().during(Duration.ofMillis(3 * ClusterTiming.DEFAULT.tickMillis()))
                 .until(() -> watching.beats() - beats <= 1);
     }
 
@@ -178,7 +178,7 @@ class ReconcileTest {
         public void seats(List<PeerMessage.SeatReport> reports) {}
 
         @Override
-        public void suspected(List<Command.Target> targets) {
+        public void suspected(List<Command.Removal> targets) {
             action.run();
         }
 
@@ -189,10 +189,10 @@ class ReconcileTest {
         public void moveSeats(List<Command.SeatMove> moves) {}
 
         @Override
-        public void ask(List<PeerMessage.Question> questions) {}
+        public void ask(List<PeerMessage.ProbeRequest> questions) {}
 
         @Override
-        public void answer(String asker, List<PeerMessage.Finding> findings) {}
+        public void answer(String asker, List<PeerMessage.ProbeResult> findings) {}
 
         @Override
         public void beat(long nonce, Map<GroupKey, Integer> missing) {

@@ -174,7 +174,7 @@ class UdpHeartbeatTest {
         // When it misses a round
         stepped.passUntil(() -> !watching.questions().isEmpty());
         // Then the others are asked, and nobody is suspected
-        assertThat(watching.questions()).containsExactly(new PeerMessage.Question(Watching.GROUP, "m1", 1, 1));
+        assertThat(watching.questions()).containsExactly(new PeerMessage.ProbeRequest(Watching.GROUP, "m1", 1, 1));
         assertThat(watching.reportsOf(1)).isEmpty();
         // And the next beat says so; the one of the same instant may have gone out before the question
         stepped.pass(STEP);
@@ -183,7 +183,7 @@ class UdpHeartbeatTest {
         stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
         // Then
         assertThat(Duration.ofNanos(stepped.now() - lastAckNanos)).isBetween(LEASE, LEASE.plus(STEP));
-        Command.Target target = watching.reportsOf(1).getFirst();
+        Command.Removal target = watching.reportsOf(1).getFirst();
         assertThat(target.group()).isEqualTo(Watching.GROUP);
         assertThat(target.memberId()).isEqualTo("m1");
         assertThat(target.assignmentEpoch()).isEqualTo(1);
@@ -369,7 +369,7 @@ class UdpHeartbeatTest {
         stepped.passUntil(() -> !process.confirmations().isEmpty());
         // When its lease has run out
         watching.withholdTicks();
-        stepped.pass(Duration.ofMillis(ClusterTiming.USUAL.nodeLeaseMillis()).plus(STEP));
+        stepped.pass(Duration.ofMillis(ClusterTiming.DEFAULT.nodeLeaseMillis()).plus(STEP));
         process.forgetHeard();
         stepped.pass(LEASE.multipliedBy(2));
         // Then
@@ -395,7 +395,7 @@ class UdpHeartbeatTest {
         stepped.monitor(stepped.member(1));
         stepped.passUntil(() -> !held.isEmpty());
         watching.withholdTicks();
-        stepped.pass(Duration.ofMillis(ClusterTiming.USUAL.nodeLeaseMillis()).plus(STEP));
+        stepped.pass(Duration.ofMillis(ClusterTiming.DEFAULT.nodeLeaseMillis()).plus(STEP));
         // When it arrives
         process.sends(held.getLast(), watching.detector.localAddress().getPort());
         stepped.settle();
@@ -419,7 +419,7 @@ class UdpHeartbeatTest {
         // Then
         assertThat(Duration.ofNanos(stepped.now() - lastConfirmedNanos)).isBetween(LEASE, LEASE.plus(STEP));
         assertThat(process.confirmations()).hasSize(2);
-        Command.Target target = watching.reportsOf(1).getFirst();
+        Command.Removal target = watching.reportsOf(1).getFirst();
         assertThat(target.reason()).isEqualTo(LeaveReason.EVICTED);
         assertThat(target.evidence().probes())
                 .extracting(Evidence.Probe::result)
@@ -436,7 +436,7 @@ class UdpHeartbeatTest {
         stepped.passUntil(() -> !watching.answers().isEmpty());
         // Then
         assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, true)));
+                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)));
         assertThat(process.probes()).hasSize(1);
         assertThat(process.heard()).hasSize(1);
         assertThat(watching.detector.stats().monitored()).isZero();
@@ -451,7 +451,7 @@ class UdpHeartbeatTest {
         stepped.passUntil(() -> !watching.answers().isEmpty());
         // Then
         assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, false)));
+                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
         assertThat(process.probes()).hasSize(3);
     }
 
@@ -467,7 +467,7 @@ class UdpHeartbeatTest {
         });
         // Then
         assertThat(watching.answers())
-                .containsOnly(new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, false)));
+                .containsOnly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
     }
 
     @Test
@@ -479,7 +479,7 @@ class UdpHeartbeatTest {
         stepped.passUntil(() -> !watching.answers().isEmpty());
         // Then
         assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.Finding(1, 1, false)));
+                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
         assertThat(watching.detector.stats().forged()).isEqualTo(3);
     }
 
@@ -491,8 +491,8 @@ class UdpHeartbeatTest {
         stepped.monitor(stepped.member(1));
         stepped.passUntil(() -> !watching.questions().isEmpty());
         // When
-        watching.detector.probed("node-2", List.of(new PeerMessage.Finding(1, 1, false)));
-        watching.detector.probed("node-3", List.of(new PeerMessage.Finding(1, 1, true)));
+        watching.detector.probed("node-2", List.of(new PeerMessage.ProbeResult(1, 1, false)));
+        watching.detector.probed("node-3", List.of(new PeerMessage.ProbeResult(1, 1, true)));
         stepped.settle();
         assertThat(watching.assignments()).isEmpty();
         stepped.passUntil(() -> !watching.assignments().isEmpty());
@@ -510,8 +510,8 @@ class UdpHeartbeatTest {
         stepped.monitor(stepped.member(1));
         stepped.passUntil(() -> !watching.questions().isEmpty());
         // When
-        watching.detector.probed("node-3", List.of(new PeerMessage.Finding(1, 2, true)));
-        watching.detector.probed("node-9", List.of(new PeerMessage.Finding(1, 1, true)));
+        watching.detector.probed("node-3", List.of(new PeerMessage.ProbeResult(1, 2, true)));
+        watching.detector.probed("node-9", List.of(new PeerMessage.ProbeResult(1, 1, true)));
         stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
         // Then
         assertThat(watching.assignments()).isEmpty();
@@ -525,12 +525,12 @@ class UdpHeartbeatTest {
                 .toList());
         process.answers(UdpMember::silence);
         MonitoredMember alone = stepped.member(1);
-        Member seated = alone.member().seated(List.of(new Seat(1, 1), new Seat(0, 1), new Seat(2, 4)));
-        stepped.monitor(MonitoredMember.by(0, Watching.GROUP, seated, alone.policy(), 7));
+        Member seated = alone.member().withSeats(List.of(new Seat(1, 1), new Seat(0, 1), new Seat(2, 4)));
+        stepped.monitor(MonitoredMember.forSlot(0, Watching.GROUP, seated, alone.policy(), 7));
         stepped.passUntil(() -> !watching.questions().isEmpty());
         // When
-        watching.detector.probed("node-2", List.of(new PeerMessage.Finding(1, 4, true)));
-        watching.detector.probed("node-4", List.of(new PeerMessage.Finding(1, 4, true)));
+        watching.detector.probed("node-2", List.of(new PeerMessage.ProbeResult(1, 4, true)));
+        watching.detector.probed("node-4", List.of(new PeerMessage.ProbeResult(1, 4, true)));
         stepped.passUntil(() -> !watching.seatMoves().isEmpty());
         // Then
         assertThat(watching.seatMoves()).containsExactly(new Command.SeatMove(Watching.GROUP, "m1", 1, 2, 1, "node-4"));
@@ -559,7 +559,7 @@ class UdpHeartbeatTest {
                 .as("it counts anew, in microseconds")
                 .isLessThan(INTERVAL.toNanos() / 1_000);
         assertThat(watching.reportsOf(1).getFirst().assignmentEpoch()).isEqualTo(3);
-        long nodeLeaseMillis = ClusterTiming.USUAL.drift().waited(ClusterTiming.USUAL.nodeLeaseMillis());
+        long nodeLeaseMillis = ClusterTiming.DEFAULT.drift().waited(ClusterTiming.DEFAULT.nodeLeaseMillis());
         assertThat(Duration.ofNanos(stepped.now() - takenOverNanos))
                 .isBetween(
                         LEASE.plusMillis(nodeLeaseMillis),

@@ -47,7 +47,7 @@ final class Watching implements AutoCloseable {
             ClusterSecrets.parse("5 " + Base64.getEncoder().encodeToString(new byte[32])));
 
     /** What the detector said to a node that had asked. */
-    record Answer(String asker, PeerMessage.Finding finding) {}
+    record Answer(String asker, PeerMessage.ProbeResult finding) {}
 
     private final Listener listener = new Listener();
     final HeartbeatDetector detector;
@@ -67,13 +67,13 @@ final class Watching implements AutoCloseable {
 
     /** Only members in these networks may be probed. */
     Watching(Tuning tuning, ProbeNetworks networks) throws IOException {
-        Setting setting = new Setting("node-1", ClusterTiming.USUAL, KEYS, System::nanoTime, networks);
+        Setting setting = new Setting("node-1", ClusterTiming.DEFAULT, KEYS, System::nanoTime, networks);
         detector = HeartbeatDetector.open(new InetSocketAddress(0), listener, setting, tuning);
         listener.detector.set(detector);
     }
 
     static Setting setting(LongSupplier clock) {
-        return new Setting("node-1", ClusterTiming.USUAL, KEYS, clock, ProbeNetworks.ANY);
+        return new Setting("node-1", ClusterTiming.DEFAULT, KEYS, clock, ProbeNetworks.ANY);
     }
 
     // ---- members
@@ -163,13 +163,13 @@ final class Watching implements AutoCloseable {
 
     // ---- what was said
 
-    List<Command.Target> reportsOf(long incarnation) {
+    List<Command.Removal> reportsOf(long incarnation) {
         return listener.suspicions.stream()
                 .filter(target -> target.incarnation() == incarnation)
                 .toList();
     }
 
-    Command.Target awaitReportOf(long incarnation) {
+    Command.Removal awaitReportOf(long incarnation) {
         await().atMost(GENEROUS).until(() -> !reportsOf(incarnation).isEmpty());
         return reportsOf(incarnation).getFirst();
     }
@@ -188,7 +188,7 @@ final class Watching implements AutoCloseable {
         return List.copyOf(listener.seatMoves);
     }
 
-    List<PeerMessage.Question> questions() {
+    List<PeerMessage.ProbeRequest> questions() {
         return List.copyOf(listener.questions);
     }
 
@@ -214,10 +214,10 @@ final class Watching implements AutoCloseable {
 
     private static final class Listener implements MonitorListener {
         private final AtomicReference<HeartbeatDetector> detector = new AtomicReference<>();
-        private final ConcurrentLinkedQueue<Command.Target> suspicions = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<Command.Removal> suspicions = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Command.Assignment> assignments = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Command.SeatMove> seatMoves = new ConcurrentLinkedQueue<>();
-        private final ConcurrentLinkedQueue<PeerMessage.Question> questions = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<PeerMessage.ProbeRequest> questions = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Answer> answers = new ConcurrentLinkedQueue<>();
         private final AtomicInteger beats = new AtomicInteger();
         private volatile boolean agreeing = true;
@@ -227,7 +227,7 @@ final class Watching implements AutoCloseable {
         public void seats(List<PeerMessage.SeatReport> reports) {}
 
         @Override
-        public void suspected(List<Command.Target> targets) {
+        public void suspected(List<Command.Removal> targets) {
             suspicions.addAll(targets);
         }
 
@@ -242,12 +242,12 @@ final class Watching implements AutoCloseable {
         }
 
         @Override
-        public void ask(List<PeerMessage.Question> asked) {
+        public void ask(List<PeerMessage.ProbeRequest> asked) {
             questions.addAll(asked);
         }
 
         @Override
-        public void answer(String asker, List<PeerMessage.Finding> findings) {
+        public void answer(String asker, List<PeerMessage.ProbeResult> findings) {
             findings.forEach(finding -> answers.add(new Answer(asker, finding)));
         }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.kv.KvCondition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +110,7 @@ class DamagedVolumeTest {
     private static void putKey() throws Exception {
         cluster.leader();
         cluster.node(NODE)
-                .submit(new Request(
+                .submit(new CommandRequest(
                         Optional.empty(),
                         new Command.KvPut("default/k" + keys, new byte[100], new KvCondition.Always())))
                 .get(5, TimeUnit.SECONDS);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.identity.Formation;
@@ -76,7 +76,7 @@ class FormedClusterTest {
         assertThat(founder.servesClients()).isFalse();
         assertThat(founder.<FormatLevel>read(MembershipState::level))
                 .as("before the last founder was asked")
-                .isEqualTo(FormatLevel.LEASES);
+                .isEqualTo(FormatLevel.LEVEL_1);
 
         RaftNode third = start(volume("demo-2", false));
         admit(founder, third);
@@ -90,7 +90,7 @@ class FormedClusterTest {
 
         Command.NodeUp up =
                 new Command.NodeUp("demo-2", "http://h:1", "h:1", NodeRecord.hashKey("demo-2", "http://h:1", "demo"));
-        third.submit(new Request(Optional.empty(), up)).get(5, TimeUnit.SECONDS);
+        third.submit(new CommandRequest(Optional.empty(), up)).get(5, TimeUnit.SECONDS);
         third.barrier().get(5, TimeUnit.SECONDS);
         assertThat(third.<Boolean>read(state -> state.node("demo-2").isPresent()))
                 .isTrue();
@@ -327,7 +327,7 @@ class FormedClusterTest {
         for (String nodeId : List.of("demo-0", "demo-1")) {
             String hashKey = NodeRecord.hashKey(nodeId, "http://h:1", "demo");
             Command up = new Command.NodeUp(nodeId, "http://h:1", "h:1", hashKey);
-            alone.submit(new Request(Optional.empty(), up)).get(10, TimeUnit.SECONDS);
+            alone.submit(new CommandRequest(Optional.empty(), up)).get(10, TimeUnit.SECONDS);
         }
         Command down = new Command.NodeDown("demo-1", 1);
 
@@ -369,7 +369,7 @@ class FormedClusterTest {
 
     private static Result.Joined join(RaftNode node, MemberSpec spec) throws Exception {
         Command join = new Command.Join(GROUP, List.of(new Command.Joiner(spec, OptionalLong.empty())));
-        Result result = node.submit(new Request(Optional.empty(), join)).get(10, TimeUnit.SECONDS);
+        Result result = node.submit(new CommandRequest(Optional.empty(), join)).get(10, TimeUnit.SECONDS);
         return (Result.Joined) ((Result.Joins) result).results().getFirst();
     }
 

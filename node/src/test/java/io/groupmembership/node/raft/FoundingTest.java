@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.state.MembershipState;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class FoundingTest {
             Command shards = new Command.PutShards(new GroupKey("default", "jobs"), 4);
             await().atMost(TestCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(
-                                    cluster.node(cluster.leader()).submit(new Request(Optional.empty(), shards)))
+                                    cluster.node(cluster.leader()).submit(new CommandRequest(Optional.empty(), shards)))
                             .succeedsWithin(TestCluster.PATIENCE));
             assertThat(level(cluster)).isEqualTo(FormatLevel.LATEST);
         }
@@ -43,13 +43,13 @@ class FoundingTest {
             cluster.start("node-1");
             cluster.start("node-2", OptionalInt.of(3));
             awaitFounded(cluster);
-            assertThat(level(cluster)).isEqualTo(FormatLevel.TOKENS);
+            assertThat(level(cluster)).isEqualTo(FormatLevel.LEVEL_3);
 
             cluster.register();
             cluster.stopAll();
             awaitFounded(cluster.startAll());
 
-            assertThat(level(cluster)).isEqualTo(FormatLevel.TOKENS);
+            assertThat(level(cluster)).isEqualTo(FormatLevel.LEVEL_3);
         }
     }
 
@@ -59,12 +59,12 @@ class FoundingTest {
             cluster.start("node-1", OptionalInt.of(5));
             cluster.start("node-2", OptionalInt.of(5));
             cluster.register();
-            assertThat(level(cluster)).isEqualTo(FormatLevel.LEASES);
+            assertThat(level(cluster)).isEqualTo(FormatLevel.LEVEL_1);
 
             cluster.stopAll();
             awaitFounded(cluster.startAll());
 
-            assertThat(level(cluster)).as("what the founders allowed at first").isEqualTo(FormatLevel.CONDITIONS);
+            assertThat(level(cluster)).as("what the founders allowed at first").isEqualTo(FormatLevel.LEVEL_5);
         }
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.Limits;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class LargeSnapshotTest {
         while (running.stream().anyMatch(id -> division(id).getRaftLog().getStartIndex() < KEYS / 4)) {
             assertThat(++round).as("rounds of 20 MiB until the log is purged").isLessThan(10);
             for (int key = 0; key < KEYS; key++) {
-                Request put = new Request(
+                CommandRequest put = new CommandRequest(
                         Optional.empty(), new Command.KvPut("default/" + key, value(round), new KvCondition.Always()));
                 await().atMost(TestCluster.PATIENCE)
                         .pollDelay(Duration.ZERO)

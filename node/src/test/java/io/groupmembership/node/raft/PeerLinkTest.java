@@ -48,7 +48,7 @@ class PeerLinkTest {
     }
 
     private static PeerMessage findingOf(String nodeId, long incarnation) {
-        return new PeerMessage.Findings(nodeId, List.of(new PeerMessage.Finding(incarnation, 1, true)));
+        return new PeerMessage.ProbeResults(nodeId, List.of(new PeerMessage.ProbeResult(incarnation, 1, true)));
     }
 
     private List<PeerMessage> heardBy(String nodeId) {

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.membership.kv.KvEntry;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.commit.GroupCommit;
@@ -58,15 +58,15 @@ class RaftNodeTest {
     @TempDir
     Path directory;
 
-    private static Request join(String memberId) {
+    private static CommandRequest join(String memberId) {
         MemberSpec spec = MemberSpec.of(
                 memberId, "127.0.0.1:7000", HeartbeatMode.TCP, "127.0.0.1:7000", Optional.empty(), Map.of());
-        return new Request(
+        return new CommandRequest(
                 Optional.empty(), new Command.Join(GROUP, List.of(new Command.Joiner(spec, OptionalLong.empty()))));
     }
 
-    private static Request put(String key, String value) {
-        return new Request(
+    private static CommandRequest put(String key, String value) {
+        return new CommandRequest(
                 Optional.empty(),
                 new Command.KvPut(key, value.getBytes(StandardCharsets.UTF_8), new KvCondition.Always()));
     }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.KeyedCertificate;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.KvEntry;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.membership.kv.KvEntry;
 import io.groupmembership.node.tls.TestCertificates;
 import io.groupmembership.node.tls.TlsProbe;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -71,7 +71,7 @@ class RaftOverTlsTest {
     }
 
     private static void put(TestCluster cluster, int number) throws Exception {
-        Request put = new Request(
+        CommandRequest put = new CommandRequest(
                 Optional.empty(),
                 new Command.KvPut(
                         "default/counter",

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A follower sends beats and barriers to its leader over one connection, which goes through a relay here. */
 @Tag("long")
 class SlowAnswersTest {
-    private static final PeerMessage BEAT = new PeerMessage.Findings("follower", List.of());
+    private static final PeerMessage BEAT = new PeerMessage.ProbeResults("follower", List.of());
 
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private TestCluster cluster;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.node.raft.progress.Part;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.protocol.api.RaftState;
@@ -88,6 +88,7 @@ class StalledLeaderTest {
         Command up = new Command.NodeUp("n", "http://h:1", "h:1", NodeRecord.hashKey("n", "http://h:1", "test"));
         await().atMost(TestCluster.PATIENCE)
                 .ignoreExceptions()
-                .until(() -> node.submit(new Request(Optional.empty(), up)).get(10, TimeUnit.SECONDS) != null);
+                .until(() ->
+                        node.submit(new CommandRequest(Optional.empty(), up)).get(10, TimeUnit.SECONDS) != null);
     }
 }

@@ -2,8 +2,8 @@ package io.groupmembership.node.raft;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -122,7 +122,7 @@ public final class TestCluster implements AutoCloseable {
         Command up =
                 new Command.NodeUp("node-1", "http://h:1", "h:1", NodeRecord.hashKey("node-1", "http://h:1", "test"));
         Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            node(leader()).submit(new Request(Optional.empty(), up)).join();
+            node(leader()).submit(new CommandRequest(Optional.empty(), up)).join();
             return true;
         });
     }

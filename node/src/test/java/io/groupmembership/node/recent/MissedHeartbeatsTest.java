@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -79,17 +79,17 @@ class MissedHeartbeatsTest {
 
     private List<String> missing(long second) {
         return missed.now(state, TimeUnit.SECONDS.toNanos(second)).stream()
-                .sorted(ReportedMembers.Report.ORDER)
+                .sorted(UnavailableMembers.Report.ORDER)
                 .map(one -> one.member().memberId() + " missed " + one.rounds() + " of " + one.monitor())
                 .toList();
     }
 
     private void ask(String monitor, long second, String... memberIds) {
-        List<PeerMessage.Question> questions = List.of(memberIds).stream()
-                .map(id -> new PeerMessage.Question(
+        List<PeerMessage.ProbeRequest> questions = List.of(memberIds).stream()
+                .map(id -> new PeerMessage.ProbeRequest(
                         GROUP, id, state.member(GROUP, id).orElseThrow().incarnation(), 1))
                 .toList();
-        missed.asked(new PeerMessage.Questions(monitor, questions), state, TimeUnit.SECONDS.toNanos(second));
+        missed.asked(new PeerMessage.ProbeRequests(monitor, questions), state, TimeUnit.SECONDS.toNanos(second));
     }
 
     private void join(String memberId) {
@@ -98,7 +98,7 @@ class MissedHeartbeatsTest {
     }
 
     private void apply(Command command) {
-        Batch batch = new Batch(7, index, index, List.of(new Request(Optional.empty(), command)));
-        state.apply(new Entry("node-1", 0, batch), index++, EventSink.NONE);
+        Batch batch = new Batch(7, index, index, List.of(new CommandRequest(Optional.empty(), command)));
+        state.apply(new LogEntry("node-1", 0, batch), index++, EventSink.NONE);
     }
 }

@@ -9,8 +9,8 @@ import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.availability.Diagnosis;
-import io.groupmembership.membership.availability.ReportedMembers.Report;
+import io.groupmembership.membership.availability.GroupDiagnosis;
+import io.groupmembership.membership.availability.UnavailableMembers.Report;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
@@ -96,19 +96,24 @@ class ProblemsApiTest {
 
         submit(new Command.ReportShards(group, "a", a, 2, List.of(), Optional.empty()));
         submit(new Command.ReportShards(group, "b", b, 2, List.of(), Optional.empty()));
-        submit(new Command.MoveShards(group, List.of(new Command.Move(a, List.of(0, 1)))));
+        submit(new Command.MoveShards(group, List.of(new Command.ShardMove(a, List.of(0, 1)))));
         assertThat(reasons()).isEmpty();
         assertThat(reasonsIf(b, Availability.SILENT)).isEmpty();
 
-        submit(new Command.MoveShards(group, List.of(new Command.Move(b, List.of(1)))));
+        submit(new Command.MoveShards(group, List.of(new Command.ShardMove(b, List.of(1)))));
         assertThat(problems()).map(GroupProblem::reason).containsExactly("ShardsMoving");
         assertThat(reasonsIf(a, Availability.SILENT)).containsExactly("warning LeaderSilent", "critical OwnerSilent");
     }
 
     private List<String> reasonsIf(long incarnation, Availability availability) {
         Report report = new Report(
-                new PeerMessage.Question(group, "", incarnation, 1), "node-2", 1, GroupPolicy.DEFAULT, availability, 0);
-        return reasons(replica.read(state -> new Diagnosis(
+                new PeerMessage.ProbeRequest(group, "", incarnation, 1),
+                "node-2",
+                1,
+                GroupPolicy.DEFAULT,
+                availability,
+                0);
+        return reasons(replica.read(state -> new GroupDiagnosis(
                         state,
                         group,
                         Map.of(incarnation, report),

@@ -109,8 +109,8 @@ class RecentApiTest {
         replica.submitTogether(List.of(join("a", "b")));
         long incarnation =
                 replica.read(state -> state.member(group, "b").orElseThrow()).incarnation();
-        PeerMessage.Questions questions =
-                new PeerMessage.Questions("node-2", List.of(new PeerMessage.Question(group, "b", incarnation, 1)));
+        PeerMessage.ProbeRequests questions = new PeerMessage.ProbeRequests(
+                "node-2", List.of(new PeerMessage.ProbeRequest(group, "b", incarnation, 1)));
 
         // a question is forgotten after some seconds, which a first request can take
         await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {

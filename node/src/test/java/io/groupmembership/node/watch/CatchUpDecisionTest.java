@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -125,8 +125,8 @@ class CatchUpDecisionTest {
     }
 
     private void apply(Command command) {
-        Batch batch = new Batch(1, nextIndex, nextIndex, List.of(new Request(Optional.empty(), command)));
-        assertThat(state.apply(new Entry("node-1", 0, batch), nextIndex, EventSink.NONE))
+        Batch batch = new Batch(1, nextIndex, nextIndex, List.of(new CommandRequest(Optional.empty(), command)));
+        assertThat(state.apply(new LogEntry("node-1", 0, batch), nextIndex, EventSink.NONE))
                 .hasSize(1);
         nextIndex++;
     }

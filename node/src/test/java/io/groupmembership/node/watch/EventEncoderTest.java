@@ -65,6 +65,6 @@ class EventEncoderTest {
                 List.of(member),
                 List.of(new ViewChange.Left(member, LeaveReason.CRASHED)),
                 List.of(),
-                ViewChange.News.UNKNOWN);
+                ViewChange.Details.UNKNOWN);
     }
 }

@@ -2,7 +2,7 @@ package io.groupmembership.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.state.KeyCursor.Selection;
+import io.groupmembership.membership.state.KeyWatchCursor.Selection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

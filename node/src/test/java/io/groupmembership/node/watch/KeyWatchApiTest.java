@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.equalTo;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
 import io.groupmembership.node.api.RawHttp;
@@ -256,6 +256,6 @@ class KeyWatchApiTest {
     }
 
     private void apply(Command command) {
-        replica.submit(new Request(Optional.empty(), command)).join();
+        replica.submit(new CommandRequest(Optional.empty(), command)).join();
     }
 }

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.equalTo;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
@@ -103,7 +103,7 @@ class OwnStateApiTest {
         submit(new Command.ReportShards(group, "a", agent.incarnation, 1_000, List.of(), Optional.empty()));
         submit(new Command.MoveShards(
                 group,
-                List.of(new Command.Move(
+                List.of(new Command.ShardMove(
                         agent.incarnation, IntStream.range(0, 1_000).boxed().toList()))));
         Stream stream = follow(agent);
 
@@ -188,7 +188,7 @@ class OwnStateApiTest {
     }
 
     private void submit(Command command) {
-        assertThat(replica.submit(new Request(Optional.empty(), command)).join())
+        assertThat(replica.submit(new CommandRequest(Optional.empty(), command)).join())
                 .isNotInstanceOf(Result.Refused.class);
     }
 }

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.equalTo;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
@@ -375,10 +375,10 @@ class WatchApiTest {
         }
     }
 
-    private Command.Target target(GroupKey of, String memberId) {
+    private Command.Removal target(GroupKey of, String memberId) {
         return replica.read(state -> state.view(of)).orElseThrow().members().stream()
                 .filter(member -> member.memberId().equals(memberId))
-                .map(member -> new Command.Target(
+                .map(member -> new Command.Removal(
                         of,
                         memberId,
                         member.incarnation(),
@@ -400,7 +400,8 @@ class WatchApiTest {
     }
 
     private void submit(Command command) {
-        Result result = replica.submit(new Request(Optional.empty(), command)).join();
+        Result result =
+                replica.submit(new CommandRequest(Optional.empty(), command)).join();
         assertThat(result).isNotInstanceOf(Result.Refused.class);
     }
 }

@@ -19,7 +19,7 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
      */
     public static final long NODE_LEASE_MILLIS = 4_000;
 
-    public static final ClusterTiming USUAL = new ClusterTiming(NODE_LEASE_MILLIS, 500, 2_000, Drift.BOUND);
+    public static final ClusterTiming DEFAULT = new ClusterTiming(NODE_LEASE_MILLIS, 500, 2_000, Drift.BOUND);
 
     /** For groups with an interval of one second. */
     public static final ClusterTiming FAST = new ClusterTiming(NODE_LEASE_MILLIS, 250, 1_000, Drift.BOUND);
@@ -31,7 +31,7 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
     private static final long SLOW_ELECTION_MILLIS = 2_000;
 
     /** With fewer misses, a single late round would fence a member, however many seats it has. */
-    private static final int LEAST_MISSES_OF_SEATS = 3;
+    private static final int MIN_MISSES_FOR_SEATS = 3;
 
     private static final long COMMIT_AND_HOPS_MILLIS = 100;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -65,37 +65,37 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
 
     /** One seat is enough if its lease outlasts the death of its node, even of the Raft leader. */
     public GroupPolicy.Seats seatsFor(GroupPolicy policy) {
-        long spareMillis = spareMillis(policy);
-        if (spareMillis > SLOW_ELECTION_MILLIS || policy.misses() < LEAST_MISSES_OF_SEATS) {
+        long slackMillis = slackMillis(policy);
+        if (slackMillis > SLOW_ELECTION_MILLIS || policy.misses() < MIN_MISSES_FOR_SEATS) {
             return GroupPolicy.Seats.ONE;
         }
-        return spareMillis > 0 ? GroupPolicy.Seats.THREE_IF_ROOM : GroupPolicy.Seats.THREE;
+        return slackMillis > 0 ? GroupPolicy.Seats.THREE_IF_ROOM : GroupPolicy.Seats.THREE;
     }
 
     /**
      * Explains why a policy does not work with one seat in this cluster; empty if it does. It works if the members of a
      * dead follower get another monitor before their leases expire.
      */
-    public Optional<String> refuses(GroupPolicy policy) {
-        if (spareMillis(policy) > 0) {
+    public Optional<String> refusalReason(GroupPolicy policy) {
+        if (slackMillis(policy) > 0) {
             return Optional.empty();
         }
         long heldMillis = drift.held(policy.leaseMillis());
         return Optional.of("members would be fenced whenever a node dies: with a lease of " + policy.intervalMillis()
                 + " ms x " + policy.misses() + " a member counts on " + heldMillis + " ms, of which "
                 + Math.max(0, heldMillis - policy.intervalMillis()) + " ms are left when its next heartbeat is due, but"
-                + " replacing its monitor takes " + replacedMillis()
+                + " replacing its monitor takes " + monitorReplacementMillis()
                 + " ms. Allow more misses");
     }
 
-    private long replacedMillis() {
+    private long monitorReplacementMillis() {
         return nodeTimeoutMillis + tickMillis + COMMIT_AND_HOPS_MILLIS;
     }
 
     /**
      * The time that the next monitor has for its first ping before members are fenced; not positive if they always are.
      */
-    private long spareMillis(GroupPolicy policy) {
-        return drift.held(policy.leaseMillis()) - policy.intervalMillis() - replacedMillis();
+    private long slackMillis(GroupPolicy policy) {
+        return drift.held(policy.leaseMillis()) - policy.intervalMillis() - monitorReplacementMillis();
     }
 }

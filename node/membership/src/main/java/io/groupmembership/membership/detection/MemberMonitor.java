@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public class MemberMonitor {
     /** The time after which a suspicion is repeated if its outcome was not applied. */
-    static final long REPEAT_NANOS = 1_000_000_000;
+    static final long RETRY_NANOS = 1_000_000_000;
 
     /** The additional leases for which a monitor waits if it may be at fault itself. */
-    private static final int PATIENCE = 2;
+    private static final int EXTRA_LEASES = 2;
 
     private static final long NANOS_PER_MICRO = 1_000;
 
@@ -42,12 +42,12 @@ public class MemberMonitor {
     static final int PING = 1;
 
     static final int ROUND_MISSED = 2;
-    static final int LEASE_OVER = 4;
+    static final int LEASE_EXPIRED = 4;
 
     private final MonitoredMember member;
     private final GrantedLease lease;
     private final long begunNanos;
-    private final PeerFindings peers = new PeerFindings();
+    private final PeerProbeResults peerResults = new PeerProbeResults();
     private final PingRounds rounds;
     private GroupPolicy policy;
     private List<Member.Seat> seats;
@@ -62,7 +62,7 @@ public class MemberMonitor {
     private long answeredSequence;
 
     /** How long the last ack took, if that was too long; otherwise 0. */
-    private long slowNanos;
+    private long slowRoundTripNanos;
 
     private boolean heard;
     private long ackNanos;
@@ -71,7 +71,7 @@ public class MemberMonitor {
     private boolean revoked;
     private boolean suspected;
     private boolean retracted;
-    private @Nullable Disconnection disconnection;
+    private @Nullable DisconnectionTracker disconnection;
 
     /** @param firstNanos the start of the first round */
     public MemberMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
@@ -135,8 +135,8 @@ public class MemberMonitor {
         fingerprint = newFingerprint;
     }
 
-    PeerFindings peers() {
-        return peers;
+    PeerProbeResults peerResults() {
+        return peerResults;
     }
 
     public long intervalNanos() {
@@ -144,8 +144,8 @@ public class MemberMonitor {
     }
 
     /** The time between the pings of a round. */
-    public long partNanos() {
-        return rounds.partNanos();
+    public long pingSpacingNanos() {
+        return rounds.pingSpacingNanos();
     }
 
     /** The time of its next turn. */
@@ -154,11 +154,11 @@ public class MemberMonitor {
     }
 
     /** The number of consecutive missed rounds. */
-    public int missed() {
-        return rounds.missed();
+    public int missedRounds() {
+        return rounds.missedRounds();
     }
 
-    protected final boolean everHeard() {
+    protected final boolean hasEverAnswered() {
         return heard;
     }
 
@@ -168,7 +168,7 @@ public class MemberMonitor {
     }
 
     /** The time since the lease expired; negative while it runs. */
-    long leaseOverNanos(long nowNanos) {
+    long nanosSinceLeaseEnd(long nowNanos) {
         return nowNanos - lease.endNanos(begunNanos);
     }
 
@@ -187,17 +187,17 @@ public class MemberMonitor {
      * @param unread whether there may be unread acks
      * @return the actions to take, as bits
      */
-    int turn(long nowNanos, boolean unread) {
-        int wanted = rounds.turn(nowNanos, unread);
-        if ((wanted & ROUND_MISSED) != 0 && !ignoresAcks(nowNanos)) {
+    int tick(long nowNanos, boolean unread) {
+        int dueActions = rounds.tick(nowNanos, unread);
+        if ((dueActions & ROUND_MISSED) != 0 && !ignoresAcks(nowNanos)) {
             // after an outage of the network, the agent needs time to reconnect
             disconnection = null;
         }
-        if (isOver(nowNanos)) {
-            wanted |= LEASE_OVER;
+        if (isExpired(nowNanos)) {
+            dueActions |= LEASE_EXPIRED;
         }
         dueNanos = nextDue(nowNanos);
-        return wanted;
+        return dueActions;
     }
 
     /** Called while this node may not ping; see {@link PingRounds#idle}. */
@@ -211,11 +211,11 @@ public class MemberMonitor {
 
     private long nextDue(long nowNanos) {
         long next = rounds.stepNanos();
-        long overNanos = overNanos();
-        if (overNanos - nowNanos > 0) {
-            next = earlier(next, overNanos);
+        long expiryNanos = expiryNanos();
+        if (expiryNanos - nowNanos > 0) {
+            next = earlier(next, expiryNanos);
         }
-        return suspected ? earlier(next, nowNanos + REPEAT_NANOS) : next;
+        return suspected ? earlier(next, nowNanos + RETRY_NANOS) : next;
     }
 
     static long earlier(long one, long other) {
@@ -223,7 +223,7 @@ public class MemberMonitor {
     }
 
     /** The time at which silence, or a revocation, ends the membership. */
-    private long overNanos() {
+    private long expiryNanos() {
         long endNanos = lease.endNanos(begunNanos);
         if (revoked) {
             return endNanos;
@@ -232,19 +232,19 @@ public class MemberMonitor {
         return endNanos - silentNanos > 0 ? endNanos : silentNanos;
     }
 
-    /** Whether silence has lasted {@value #PATIENCE} leases longer than required. */
-    boolean isLongOver(long nowNanos) {
-        return nowNanos - overNanos() >= PATIENCE * leaseNanos;
+    /** Whether silence has lasted {@value #EXTRA_LEASES} leases longer than required. */
+    boolean isLongExpired(long nowNanos) {
+        return nowNanos - expiryNanos() >= EXTRA_LEASES * leaseNanos;
     }
 
     /** Whether this monitor was on time for enough of the missed rounds. */
     boolean provesSilence() {
-        return rounds.proveSilence();
+        return rounds.provesSilence();
     }
 
     /** The number of missed rounds that prove silence. */
-    int enoughRounds() {
-        return rounds.enough();
+    int requiredMissedRounds() {
+        return rounds.requiredMissedRounds();
     }
 
     /** Whether the member itself knows when its lease is over. */
@@ -256,14 +256,14 @@ public class MemberMonitor {
         return member.mode() == HeartbeatMode.UDP;
     }
 
-    private boolean isOver(long nowNanos) {
+    private boolean isExpired(long nowNanos) {
         boolean missed = revoked || rounds.missedEnough();
-        return (missed || suspected) && nowNanos - overNanos() >= 0;
+        return (missed || suspected) && nowNanos - expiryNanos() >= 0;
     }
 
     /** The requested ping could not be sent, so the round proves nothing. */
-    public void unsent() {
-        rounds.unsent();
+    public void onSendFailed() {
+        rounds.onSendFailed();
     }
 
     /** The sequence of a ping that is sent now: the age of the watch in microseconds, so an ack tells its ping's time. */
@@ -283,14 +283,14 @@ public class MemberMonitor {
     }
 
     /** Whether the present ping is a repetition. */
-    boolean repeats() {
-        return rounds.repeats();
+    boolean isRetry() {
+        return rounds.isRetry();
     }
 
     // ---- acks
 
     /** Takes what an authentic ack says about the member. Returns whether to report that it is disconnected. */
-    boolean heard(Availability availability, int ackEpoch, long newAckSequence, long nowNanos) {
+    boolean onAvailability(Availability availability, int ackEpoch, long newAckSequence, long nowNanos) {
         if (isStale(ackEpoch, newAckSequence)) {
             return false;
         }
@@ -299,23 +299,23 @@ public class MemberMonitor {
             return false;
         }
         if (disconnection == null) {
-            disconnection = new Disconnection(nowNanos);
+            disconnection = new DisconnectionTracker(nowNanos);
         }
-        return disconnection.heard(availability, reportPeriodNanos(), nowNanos);
+        return disconnection.onAck(availability, reportPeriodNanos(), nowNanos);
     }
 
     /** The time between two questions to the other nodes about this member. */
     long reportPeriodNanos() {
-        return Math.max(intervalNanos(), REPEAT_NANOS);
+        return Math.max(intervalNanos(), RETRY_NANOS);
     }
 
-    void replaceable(long nowNanos) {
+    void markReplaceable(long nowNanos) {
         if (disconnection != null) {
-            disconnection.replaceable(reportPeriodNanos(), nowNanos);
+            disconnection.markReplaceable(reportPeriodNanos(), nowNanos);
         }
     }
 
-    /** Whether the member is losing its lease because it is stalled: see {@link Disconnection}. */
+    /** Whether the member is losing its lease because it is stalled: see {@link DisconnectionTracker}. */
     boolean ignoresAcks(long nowNanos) {
         return disconnection != null && disconnection.ignoresAcks(nowNanos);
     }
@@ -325,25 +325,25 @@ public class MemberMonitor {
     }
 
     /** Accepts an authentic ack; false if it is of another epoch, not newer than an earlier one, too slow, or ignored. */
-    boolean acked(int ackEpoch, long newAckSequence, long pingSequence, long nowNanos) {
+    boolean acceptAck(int ackEpoch, long newAckSequence, long pingSequence, long nowNanos) {
         if (isStale(ackEpoch, newAckSequence) || ignoresAcks(nowNanos)) {
             return false;
         }
-        slowNanos = slowNanos(pingSequence, nowNanos);
-        if (slowNanos > 0) {
+        slowRoundTripNanos = slowRoundTripNanos(pingSequence, nowNanos);
+        if (slowRoundTripNanos > 0) {
             return false;
         }
         answeredSequence = pingSequence;
         ackSequence = newAckSequence;
         heard = true;
         ackNanos = nowNanos;
-        rounds.answered();
-        peers.forget();
+        rounds.onAck();
+        peerResults.clear();
         return true;
     }
 
     /** The round trip of this ping, if it is too long; otherwise 0. A repeated ack counts if the first one did. */
-    private long slowNanos(long pingSequence, long nowNanos) {
+    private long slowRoundTripNanos(long pingSequence, long nowNanos) {
         if (pingSequence <= 0 || pingSequence > sequence || pingSequence == answeredSequence) {
             return 0;
         }
@@ -355,8 +355,8 @@ public class MemberMonitor {
     }
 
     /** How long the last ack took, if it was too slow to count; otherwise 0. */
-    long slowNanos() {
-        return slowNanos;
+    long slowRoundTripNanos() {
+        return slowRoundTripNanos;
     }
 
     /**
@@ -375,23 +375,23 @@ public class MemberMonitor {
     void suspect(long nowNanos) {
         lease.promise();
         suspected = true;
-        dueNanos = earlier(dueNanos, nowNanos + REPEAT_NANOS);
+        dueNanos = earlier(dueNanos, nowNanos + RETRY_NANOS);
     }
 
     boolean isSuspected() {
         return suspected;
     }
 
-    boolean isPromised() {
+    boolean hasStoppedConfirming() {
         return lease.isPromised();
     }
 
     /** Stops confirming. When the lease has expired the member is gone, whether it answers or not. */
-    void revoke(LeaveReason why, long nowNanos) {
+    void revoke(LeaveReason leaveReason, long nowNanos) {
         revoked = true;
-        reason = why;
+        reason = leaveReason;
         lease.promise();
-        dueNanos = overNanos() - nowNanos > 0 ? earlier(dueNanos, overNanos()) : nowNanos;
+        dueNanos = expiryNanos() - nowNanos > 0 ? earlier(dueNanos, expiryNanos()) : nowNanos;
     }
 
     public boolean isRevoked() {

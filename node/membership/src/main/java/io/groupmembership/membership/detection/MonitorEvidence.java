@@ -19,32 +19,33 @@ import java.util.TreeMap;
  */
 record MonitorEvidence(String nodeId, int monitored, int silent) {
     /** @param health more figures about the monitor */
-    Evidence of(MemberMonitor watch, long nowNanos, Map<String, Long> health) {
+    Evidence of(MemberMonitor monitor, long nowNanos, Map<String, Long> health) {
         Map<String, Long> figures = new TreeMap<>(health);
         figures.put("membersMonitored", (long) monitored);
         figures.put("membersSilent", (long) silent);
-        figures.put("leaseOverMillis", millis(watch.leaseOverNanos(nowNanos)));
-        long silentMillis = watch.everHeard() ? millis(nowNanos - watch.lastAckNanos()) : -1;
-        return new Evidence(silentMillis, probes(watch, nowNanos), figures);
+        figures.put("leaseOverMillis", millis(monitor.nanosSinceLeaseEnd(nowNanos)));
+        long silentMillis = monitor.hasEverAnswered() ? millis(nowNanos - monitor.lastAckNanos()) : -1;
+        return new Evidence(silentMillis, probes(monitor, nowNanos), figures);
     }
 
-    private List<Probe> probes(MemberMonitor watch, long nowNanos) {
+    private List<Probe> probes(MemberMonitor monitor, long nowNanos) {
         List<Probe> probes = new ArrayList<>();
-        if (watch.isRevoked() && (watch.reason() != LeaveReason.CRASHED || watch.missed() == 0)) {
+        if (monitor.isRevoked() && (monitor.reason() != LeaveReason.CRASHED || monitor.missedRounds() == 0)) {
             probes.add(new Probe(nodeId, "lease", "waited for the revoked lease to expire"));
-        } else if (watch.ignoresAcks(nowNanos)) {
-            probes.add(new Probe(nodeId, watch.member().mode().word(), RemovalReason.STALLED));
-        } else if (watch.slowNanos() > 0) {
-            String result = "answers take " + millis(watch.slowNanos()) + " ms, too long for the lease";
-            probes.add(new Probe(nodeId, watch.member().mode().word(), result));
-        } else if (watch.missed() > 0) {
-            String result = "no answer to " + PingRounds.PINGS + " pings in each of " + watch.missed() + " rounds";
-            probes.add(new Probe(nodeId, watch.member().mode().word(), result));
+        } else if (monitor.ignoresAcks(nowNanos)) {
+            probes.add(new Probe(nodeId, monitor.member().mode().word(), RemovalReason.STALLED));
+        } else if (monitor.slowRoundTripNanos() > 0) {
+            String result = "answers take " + millis(monitor.slowRoundTripNanos()) + " ms, too long for the lease";
+            probes.add(new Probe(nodeId, monitor.member().mode().word(), result));
+        } else if (monitor.missedRounds() > 0) {
+            String result =
+                    "no answer to " + PingRounds.PINGS + " pings in each of " + monitor.missedRounds() + " rounds";
+            probes.add(new Probe(nodeId, monitor.member().mode().word(), result));
         }
-        HeartbeatMode mode = watch.member().mode();
+        HeartbeatMode mode = monitor.member().mode();
         // an agent is probed over TCP as well
         String path = mode == HeartbeatMode.UDP ? "udp, tcp" : mode.word();
-        watch.peers().all().forEach((peer, finding) -> {
+        monitor.peerResults().all().forEach((peer, finding) -> {
             String ago = millis(nowNanos - finding.atNanos()) + " ms ago";
             String result =
                     finding.reached() ? "reached it " + ago : "no answer to " + PeerProbe.PINGS + " pings, " + ago;

@@ -32,7 +32,7 @@ public record MonitoredMember(
     }
 
     /** With the first seat of the node in this slot, which must hold one. */
-    public static MonitoredMember by(int slot, GroupKey group, Member member, GroupPolicy policy, long view) {
+    public static MonitoredMember forSlot(int slot, GroupKey group, Member member, GroupPolicy policy, long view) {
         for (int seat : member.seatNumbers()) {
             if (member.seat(seat).slot() == slot) {
                 return new MonitoredMember(group, member, policy, view, seat);
@@ -42,7 +42,7 @@ public record MonitoredMember(
     }
 
     /** The same member at another seat; null unless the same node holds that seat. */
-    public @Nullable MonitoredMember at(int otherSeat) {
+    public @Nullable MonitoredMember atSeat(int otherSeat) {
         if (otherSeat == seat) {
             return this;
         }

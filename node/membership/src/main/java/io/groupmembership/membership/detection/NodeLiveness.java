@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
  * long as a takeover and a removal take. They count at once if the other live nodes are not a majority.
  *
  * <p>A leader that is new, or was paused, has heard nothing yet: all times count from then on. But it knows which nodes
- * keep returning ({@link NodeReturns}). It forgives one return under earlier leaders, as in a rolling restart, and
+ * keep returning ({@link NodeFlapHistory}). It forgives one return under earlier leaders, as in a rolling restart, and
  * makes a node wait after two. Not thread-safe.
  */
 public class NodeLiveness {
@@ -33,52 +33,52 @@ public class NodeLiveness {
      * Longer leases count as this long, so that one group's long lease does not keep a node without members for
      * minutes.
      */
-    private static final long LONGEST_LEASE_NANOS = 30_000_000_000L;
+    private static final long MAX_LEASE_NANOS = 30_000_000_000L;
 
     private record Committed(long index, long atNanos) {}
 
     /** A period in which a node's process was heard without a break. */
-    private record Stay(long bootId, long sinceNanos, long lastNanos) {}
+    private record BeatStreak(long bootId, long sinceNanos, long lastNanos) {}
 
     /** The last return of a node, and the period that led to it. */
-    private record Return(long staySinceNanos, long atNanos) {}
+    private record Return(long streakSinceNanos, long atNanos) {}
 
     private final ClusterTiming timing;
-    private final NodeReturns earlier;
+    private final NodeFlapHistory flapHistory;
     private final Map<String, Long> heardNanos = new HashMap<>();
-    private final Map<String, Command.Beat> counted = new HashMap<>();
-    private final Map<String, Stay> stays = new HashMap<>();
+    private final Map<String, Command.Beat> validBeats = new HashMap<>();
+    private final Map<String, BeatStreak> streaks = new HashMap<>();
     private final Map<String, Return> returns = new HashMap<>();
     private final ArrayDeque<Committed> committed = new ArrayDeque<>();
     private long requiredIndex = -1;
     private long sinceNanos;
-    private long turnNanos;
+    private long lastCallNanos;
     private long tickNanos;
     private int configuredNodes;
 
-    public NodeLiveness(ClusterTiming timing, NodeReturns earlier, long nowNanos) {
+    public NodeLiveness(ClusterTiming timing, NodeFlapHistory flapHistory, long nowNanos) {
         this.timing = timing;
-        this.earlier = earlier;
+        this.flapHistory = flapHistory;
         this.sinceNanos = nowNanos;
-        this.turnNanos = nowNanos;
+        this.lastCallNanos = nowNanos;
         this.tickNanos = nowNanos - timing.tickNanos();
     }
 
-    public void heard(Command.Beat beat, Set<String> configured, long nowNanos) {
+    public void onBeat(Command.Beat beat, Set<String> configured, long nowNanos) {
         configuredNodes = configured.size();
-        if (counts(beat, configured)) {
-            Stay before = stays.get(beat.nodeId());
-            long staySinceNanos = before != null
+        if (isValid(beat, configured)) {
+            BeatStreak before = streaks.get(beat.nodeId());
+            long streakSinceNanos = before != null
                             && before.bootId() == beat.bootId()
                             && nowNanos - before.lastNanos() <= timing.nodeTimeoutNanos()
                     ? before.sinceNanos()
                     : nowNanos;
-            stays.put(beat.nodeId(), new Stay(beat.bootId(), staySinceNanos, nowNanos));
-            counted.put(beat.nodeId(), beat);
+            streaks.put(beat.nodeId(), new BeatStreak(beat.bootId(), streakSinceNanos, nowNanos));
+            validBeats.put(beat.nodeId(), beat);
         }
     }
 
-    boolean counts(Command.Beat beat, Set<String> configured) {
+    boolean isValid(Command.Beat beat, Set<String> configured) {
         return configured.contains(beat.nodeId()) && beat.appliedIndex() >= requiredIndex;
     }
 
@@ -89,24 +89,24 @@ public class NodeLiveness {
      * @param longestLeaseMillis the longest L of all groups; computed only if a node returns, because it visits all
      *     groups
      */
-    public List<Command> turn(
+    public List<Command> tick(
             long commitIndex, List<NodeRecord> nodes, LongSupplier longestLeaseMillis, long nowNanos) {
-        if (nowNanos - turnNanos > PAUSE_TICKS * timing.tickNanos()) {
+        if (nowNanos - lastCallNanos > PAUSE_TICKS * timing.tickNanos()) {
             sinceNanos = nowNanos;
         }
-        turnNanos = nowNanos;
+        lastCallNanos = nowNanos;
         committed.add(new Committed(commitIndex, nowNanos));
         while (nowNanos - committed.getFirst().atNanos() >= timing.nodeTimeoutNanos()) {
             requiredIndex = committed.removeFirst().index();
         }
         for (NodeRecord node : nodes) {
-            letIn(node, nodes, longestLeaseMillis, nowNanos);
+            admitBeat(node, nodes, longestLeaseMillis, nowNanos);
         }
         List<Command> proposals = new ArrayList<>();
-        if (!counted.isEmpty() && nowNanos - tickNanos >= timing.tickNanos()) {
+        if (!validBeats.isEmpty() && nowNanos - tickNanos >= timing.tickNanos()) {
             tickNanos = nowNanos;
-            proposals.add(new Command.Tick(List.copyOf(counted.values())));
-            counted.clear();
+            proposals.add(new Command.Tick(List.copyOf(validBeats.values())));
+            validBeats.clear();
         }
         for (NodeRecord node : nodes) {
             if (node.live() && nowNanos - lastHeard(node.nodeId()) > timing.nodeTimeoutNanos()) {
@@ -117,37 +117,41 @@ public class NodeLiveness {
     }
 
     /** Counts the newest beat of a node, or drops it if the node has to wait. */
-    private void letIn(NodeRecord node, List<NodeRecord> nodes, LongSupplier longestLeaseMillis, long nowNanos) {
-        Command.Beat beat = counted.get(node.nodeId());
-        Stay stay = stays.get(node.nodeId());
-        if (beat == null || stay == null) {
+    private void admitBeat(NodeRecord node, List<NodeRecord> nodes, LongSupplier longestLeaseMillis, long nowNanos) {
+        Command.Beat beat = validBeats.get(node.nodeId());
+        BeatStreak streak = streaks.get(node.nodeId());
+        if (beat == null || streak == null) {
             return;
         }
         boolean comesBack = !node.live() || (node.bootId() != 0 && node.bootId() != beat.bootId());
-        if (comesBack && !mayReturn(node, stay, nodes, longestLeaseMillis, nowNanos)) {
-            counted.remove(node.nodeId());
+        if (comesBack && !mayReturn(node, streak, nodes, longestLeaseMillis, nowNanos)) {
+            validBeats.remove(node.nodeId());
             return;
         }
         if (comesBack) {
-            returns.put(node.nodeId(), new Return(stay.sinceNanos(), nowNanos));
+            returns.put(node.nodeId(), new Return(streak.sinceNanos(), nowNanos));
         }
-        heardNanos.put(node.nodeId(), stay.lastNanos());
+        heardNanos.put(node.nodeId(), streak.lastNanos());
     }
 
     private boolean mayReturn(
-            NodeRecord node, Stay stay, List<NodeRecord> nodes, LongSupplier longestLeaseMillis, long nowNanos) {
+            NodeRecord node,
+            BeatStreak streak,
+            List<NodeRecord> nodes,
+            LongSupplier longestLeaseMillis,
+            long nowNanos) {
         Return last = returns.get(node.nodeId());
         long longestLeaseNanos = longestLeaseMillis.getAsLong() * 1_000_000;
-        long patienceNanos =
-                timing.drift().waited(timing.nodeLeaseNanos()) + 2 * Math.min(longestLeaseNanos, LONGEST_LEASE_NANOS);
+        long probationNanos =
+                timing.drift().waited(timing.nodeLeaseNanos()) + 2 * Math.min(longestLeaseNanos, MAX_LEASE_NANOS);
         long others = nodes.stream()
                 .filter(other -> other.live() && other.slot() != node.slot())
                 .count();
         // both limits allow the same rate of returns, which leaves another node time to remove a member
         boolean tooSoon = last == null
-                ? earlier.twiceWithin(node.nodeId(), 4 * patienceNanos, nowNanos)
-                : last.staySinceNanos() != stay.sinceNanos() && nowNanos - last.atNanos() < 2 * patienceNanos;
-        return !tooSoon || nowNanos - stay.sinceNanos() >= patienceNanos || 2 * others <= configuredNodes;
+                ? flapHistory.hasReturnedTwiceWithin(node.nodeId(), 4 * probationNanos, nowNanos)
+                : last.streakSinceNanos() != streak.sinceNanos() && nowNanos - last.atNanos() < 2 * probationNanos;
+        return !tooSoon || nowNanos - streak.sinceNanos() >= probationNanos || 2 * others <= configuredNodes;
     }
 
     private long lastHeard(String nodeId) {

@@ -35,25 +35,25 @@ import org.jspecify.annotations.Nullable;
  *       expired.
  *   <li>On a missed round, the other nodes are asked to probe the member. If one of them reaches it, and this node's
  *       next ping is not answered either, that node becomes the monitor.
- *   <li>A node that doubts itself, because it was late or because of {@link SilentMembers}, suspects only members that
+ *   <li>A node that doubts itself, because it was late or because of {@link SilentMemberSet}, suspects only members that
  *       every other live node has failed to reach, or that have been silent for three leases. The same applies to
  *       members that can't be fenced.
  *   <li>A suspicion is a promise to stop confirming. It is repeated until its outcome is applied, and can only be
  *       withdrawn by committing a new epoch.
- *   <li>A member on this node's machine goes to another node: see {@link SharedMachine}.
- *   <li>A member that answers, but can't do its work, may lose its lease: see {@link Disconnection}.
- *   <li>An idle member hears of a change of its state at once: see {@link ChangeNotice}.
+ *   <li>A member on this node's machine goes to another node: see {@link MonitorAntiAffinity}.
+ *   <li>A member that answers, but can't do its work, may lose its lease: see {@link DisconnectionTracker}.
+ *   <li>An idle member hears of a change of its state at once: see {@link ChangeNotification}.
  * </ul>
  *
- * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilence} and
- * {@link SpareNodes} replace the others.
+ * <p>For a member with three seats, the first two rules apply to each seat, and {@link SeatSilenceDetector} and
+ * {@link SeatRelocator} replace the others.
  *
  * <p>Not thread-safe.
  */
 public class NodeMonitor {
     /** Creates the leases, and the rule for seats; tests replace them. */
-    public interface Leases {
-        Leases USUAL = new Leases() {};
+    public interface LeaseFactory {
+        LeaseFactory DEFAULT = new LeaseFactory() {};
 
         /** For a member that no node can have confirmed yet. */
         default GrantedLease fresh() {
@@ -68,40 +68,40 @@ public class NodeMonitor {
             return new NodeLease(timing.nodeLeaseNanos());
         }
 
-        default SeatSilence ofSeats() {
-            return new SeatSilence();
+        default SeatSilenceDetector ofSeats() {
+            return new SeatSilenceDetector();
         }
     }
 
-    /** The result of {@link #acked} for an ack that does not count: of another epoch, overtaken or too slow. */
-    public static final long STRAY = -1;
+    /** The result of {@link #onAck} for an ack that does not count: of another epoch, overtaken or too slow. */
+    public static final long IGNORED = -1;
 
     private final String nodeId;
     private final ClusterTiming timing;
-    private final Leases leases;
+    private final LeaseFactory leases;
     private final MonitorActions actions;
     private final ToLongFunction<MonitoredMember> phase;
     private final NodeLease nodeLease;
-    private final Map<Long, MemberMonitor> watches = new HashMap<>();
-    private final FormerLeases former = new FormerLeases();
-    private final SilentMembers silent = new SilentMembers();
-    private final OtherNodes others;
-    private final SeatSilence seats;
-    private final SpareNodes spares = new SpareNodes();
-    private final SharedMachine machine;
-    private int onlySeats;
+    private final Map<Long, MemberMonitor> monitors = new HashMap<>();
+    private final OldPolicyLeases oldLeases = new OldPolicyLeases();
+    private final SilentMemberSet silent = new SilentMemberSet();
+    private final LivePeers peers;
+    private final SeatSilenceDetector seats;
+    private final SeatRelocator relocator = new SeatRelocator();
+    private final MonitorAntiAffinity antiAffinity;
+    private int singleSeatCount;
 
     /** @param phase a random time of less than the interval, in nanoseconds, until the first round */
     public NodeMonitor(
             String nodeId,
             ClusterTiming timing,
-            Leases leases,
+            LeaseFactory leases,
             MonitorActions actions,
             ToLongFunction<MonitoredMember> phase) {
         this.nodeId = nodeId;
-        this.others = new OtherNodes(nodeId);
+        this.peers = new LivePeers(nodeId);
         this.seats = leases.ofSeats();
-        this.machine = new SharedMachine(nodeId);
+        this.antiAffinity = new MonitorAntiAffinity(nodeId);
         this.timing = timing;
         this.leases = leases;
         this.actions = actions;
@@ -112,12 +112,12 @@ public class NodeMonitor {
     // ---- this node's own lease
 
     /** Records the number that is sent to the leader with this node's beat. */
-    public void beat(long nonce, long nowNanos) {
+    public void onBeatSent(long nonce, long nowNanos) {
         nodeLease.make(nonce, nowNanos);
     }
 
     /** A beat of this node was applied. */
-    public void ticked(long nonce) {
+    public void onBeatApplied(long nonce) {
         nodeLease.applied(nonce);
     }
 
@@ -129,9 +129,9 @@ public class NodeMonitor {
 
     /** @param live all live nodes, with or without this one */
     public void setNodes(List<NodeRecord> live) {
-        others.set(live.stream().map(NodeRecord::nodeId).toList());
-        machine.set(live);
-        spares.set(live);
+        peers.set(live.stream().map(NodeRecord::nodeId).toList());
+        antiAffinity.setLiveNodes(live);
+        relocator.setLiveNodes(live);
     }
 
     /**
@@ -140,23 +140,23 @@ public class NodeMonitor {
      *
      * @return the watch, if one has begun
      */
-    public Optional<MemberMonitor> assigned(MonitoredMember member, long nowNanos) {
+    public Optional<MemberMonitor> onAssigned(MonitoredMember member, long nowNanos) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
-            MonitoredMember held = member.at(seat);
+            MonitoredMember held = member.atSeat(seat);
             if (held == null) {
                 end(member.incarnation(), seat);
             } else if (seat != member.seat()) {
-                var _ = seated(held, nowNanos);
+                var _ = assignSeat(held, nowNanos);
             }
         }
-        return seated(member, nowNanos);
+        return assignSeat(member, nowNanos);
     }
 
-    private Optional<MemberMonitor> seated(MonitoredMember member, long nowNanos) {
+    private Optional<MemberMonitor> assignSeat(MonitoredMember member, long nowNanos) {
         MemberMonitor before = find(member.incarnation(), member.seat());
         if (before != null && before.epoch() >= member.assignmentEpoch()) {
             if (before.epoch() == member.assignmentEpoch()) {
-                follow(before, member, nowNanos);
+                update(before, member, nowNanos);
             }
             return Optional.empty();
         }
@@ -168,96 +168,96 @@ public class NodeMonitor {
     }
 
     private GrantedLease takenOver(MonitoredMember member, long nowNanos) {
-        return leases.takenOver(nowNanos, former.leftNanos(member, nowNanos), timing);
+        return leases.takenOver(nowNanos, oldLeases.remainingNanos(member, nowNanos), timing);
     }
 
     private MemberMonitor begin(MonitoredMember member, long nowNanos, GrantedLease lease) {
-        MemberMonitor watch = actions.begin(member, lease, nowNanos, nowNanos + phase.applyAsLong(member));
-        watches.put(key(watch.incarnation(), watch.seat()), watch);
-        onlySeats += watch.isOneOfThree() ? 0 : 1;
-        actions.sooner(watch);
-        return watch;
+        MemberMonitor monitor = actions.createMonitor(member, lease, nowNanos, nowNanos + phase.applyAsLong(member));
+        monitors.put(key(monitor.incarnation(), monitor.seat()), monitor);
+        singleSeatCount += monitor.isOneOfThree() ? 0 : 1;
+        actions.reschedule(monitor);
+        return monitor;
     }
 
-    private void follow(MemberMonitor watch, MonitoredMember member, long nowNanos) {
-        if (!watch.policy().equals(member.policy())) {
-            policyChanged(watch, member.policy());
+    private void update(MemberMonitor monitor, MonitoredMember member, long nowNanos) {
+        if (!monitor.policy().equals(member.policy())) {
+            onPolicyChanged(monitor, member.policy());
         }
-        watch.setSeats(member.member().seats());
-        changed(watch, member.fingerprint(), nowNanos);
-        revoked(watch, member.member(), nowNanos);
+        monitor.setSeats(member.member().seats());
+        updateFingerprint(monitor, member.fingerprint(), nowNanos);
+        onRevoked(monitor, member.member(), nowNanos);
     }
 
-    /** Sets the fingerprint for a member's pings. If the member was removed, call this before {@link #gone}. */
-    public void changed(long incarnation, long fingerprint, long nowNanos) {
+    /** Sets the fingerprint for a member's pings. If the member was removed, call this before {@link #stopMonitoring}. */
+    public void updateFingerprint(long incarnation, long fingerprint, long nowNanos) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
-            MemberMonitor watch = find(incarnation, seat);
-            if (watch != null) {
-                changed(watch, fingerprint, nowNanos);
+            MemberMonitor monitor = find(incarnation, seat);
+            if (monitor != null) {
+                updateFingerprint(monitor, fingerprint, nowNanos);
             }
         }
     }
 
-    private void changed(MemberMonitor watch, long fingerprint, long nowNanos) {
-        long before = watch.fingerprint();
+    private void updateFingerprint(MemberMonitor monitor, long fingerprint, long nowNanos) {
+        long before = monitor.fingerprint();
         if (before == OwnState.NEEDS_STREAM && fingerprint == OwnState.REMOVED) {
             // the notice that it needs its stream may still be unanswered, and must go on
             return;
         }
-        watch.setFingerprint(fingerprint);
+        monitor.setFingerprint(fingerprint);
         if (before != fingerprint && before != OwnState.NEEDS_STREAM) {
-            actions.announce(watch, new ChangeNotice(watch, nodeLease, nowNanos));
+            actions.notifyChange(monitor, new ChangeNotification(monitor, nodeLease, nowNanos));
         }
     }
 
     /** The member was removed, or has another monitor. */
-    public void gone(long incarnation) {
+    public void stopMonitoring(long incarnation) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
             end(incarnation, seat);
         }
     }
 
     private void end(long incarnation, int seat) {
-        MemberMonitor watch = find(incarnation, seat);
-        if (watch != null) {
-            end(watch);
+        MemberMonitor monitor = find(incarnation, seat);
+        if (monitor != null) {
+            end(monitor);
         }
     }
 
-    private void end(MemberMonitor watch) {
-        watches.remove(key(watch.incarnation(), watch.seat()));
-        onlySeats -= watch.isOneOfThree() ? 0 : 1;
-        seats.forget(watch);
-        silent.remove(watch);
-        actions.ended(watch);
+    private void end(MemberMonitor monitor) {
+        monitors.remove(key(monitor.incarnation(), monitor.seat()));
+        singleSeatCount -= monitor.isOneOfThree() ? 0 : 1;
+        seats.forget(monitor);
+        silent.remove(monitor);
+        actions.onEnded(monitor);
     }
 
     /** The membership will end when its lease expires. */
-    public void revoked(Member member, long nowNanos) {
+    public void onRevoked(Member member, long nowNanos) {
         for (int seat : member.seatNumbers()) {
-            revoked(find(member.incarnation(), seat), member, nowNanos);
+            onRevoked(find(member.incarnation(), seat), member, nowNanos);
         }
     }
 
-    private void revoked(@Nullable MemberMonitor watch, Member member, long nowNanos) {
-        if (watch != null && member.revocation() != null) {
-            watch.revoke(member.revocation().reason(), nowNanos);
-            actions.sooner(watch);
+    private void onRevoked(@Nullable MemberMonitor monitor, Member member, long nowNanos) {
+        if (monitor != null && member.revocation() != null) {
+            monitor.revoke(member.revocation().reason(), nowNanos);
+            actions.reschedule(monitor);
         }
     }
 
-    public void policyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
-        former.changed(group, nowNanos);
-        for (MemberMonitor watch : watches.values()) {
-            if (watch.member().group().equals(group)) {
-                policyChanged(watch, policy);
+    public void onPolicyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
+        oldLeases.onPolicyChanged(group, nowNanos);
+        for (MemberMonitor monitor : monitors.values()) {
+            if (monitor.member().group().equals(group)) {
+                onPolicyChanged(monitor, policy);
             }
         }
     }
 
-    private void policyChanged(MemberMonitor watch, GroupPolicy policy) {
-        watch.setPolicy(policy);
-        actions.sooner(watch);
+    private void onPolicyChanged(MemberMonitor monitor, GroupPolicy policy) {
+        monitor.setPolicy(policy);
+        actions.reschedule(monitor);
     }
 
     /**
@@ -265,28 +265,28 @@ public class NodeMonitor {
      * epoch continue; others are ended or begun as needed.
      */
     public void reconcile(Collection<MonitoredMember> members, long nowNanos) {
-        former.begin(nowNanos);
+        oldLeases.begin(nowNanos);
         Map<Long, MonitoredMember> wanted = LinkedHashMap.newLinkedHashMap(members.size());
         for (MonitoredMember member : members) {
             for (int seat : member.member().seatNumbers()) {
-                MonitoredMember held = member.at(seat);
+                MonitoredMember held = member.atSeat(seat);
                 if (held != null) {
                     wanted.put(key(member.incarnation(), seat), held);
                 }
             }
         }
-        for (MemberMonitor watch : List.copyOf(watches.values())) {
-            MonitoredMember member = wanted.get(key(watch.incarnation(), watch.seat()));
-            if (member == null || member.assignmentEpoch() != watch.epoch()) {
-                end(watch);
+        for (MemberMonitor monitor : List.copyOf(monitors.values())) {
+            MonitoredMember member = wanted.get(key(monitor.incarnation(), monitor.seat()));
+            if (member == null || member.assignmentEpoch() != monitor.epoch()) {
+                end(monitor);
             }
         }
         for (MonitoredMember member : wanted.values()) {
-            MemberMonitor watch = find(member.incarnation(), member.seat());
-            if (watch == null) {
+            MemberMonitor monitor = find(member.incarnation(), member.seat());
+            if (monitor == null) {
                 begin(member, nowNanos, takenOver(member, nowNanos));
             } else {
-                follow(watch, member, nowNanos);
+                update(monitor, member, nowNanos);
             }
         }
     }
@@ -297,7 +297,7 @@ public class NodeMonitor {
     }
 
     public @Nullable MemberMonitor find(long incarnation, int seat) {
-        return watches.get(key(incarnation, seat));
+        return monitors.get(key(incarnation, seat));
     }
 
     /** The watch of a member with one monitor. */
@@ -305,12 +305,12 @@ public class NodeMonitor {
         return find(incarnation, SeatHeartbeats.ONLY_SEAT);
     }
 
-    public Collection<MemberMonitor> watches() {
-        return watches.values();
+    public Collection<MemberMonitor> monitors() {
+        return monitors.values();
     }
 
     /** The number of members of each group that have missed a round but are not suspected yet. */
-    public Map<GroupKey, Integer> missing() {
+    public Map<GroupKey, Integer> missingByGroup() {
         return silent.byGroup();
     }
 
@@ -321,78 +321,80 @@ public class NodeMonitor {
      *
      * @param unread whether acks may have come in that were not read yet
      */
-    public void turn(MemberMonitor watch, long nowNanos, boolean unread) {
+    public void tick(MemberMonitor monitor, long nowNanos, boolean unread) {
         if (!isLeaseHeld(nowNanos)) {
-            silent.remove(watch);
-            seats.forget(watch);
-            watch.idle(nowNanos);
+            silent.remove(monitor);
+            seats.forget(monitor);
+            monitor.idle(nowNanos);
             return;
         }
-        int wanted = watch.turn(nowNanos, unread);
-        if ((wanted & MemberMonitor.ROUND_MISSED) != 0) {
-            actions.missed(watch);
-            if (!watch.isOneOfThree()) {
-                silent.add(watch);
-                actions.askPeers(watch);
+        int dueActions = monitor.tick(nowNanos, unread);
+        if ((dueActions & MemberMonitor.ROUND_MISSED) != 0) {
+            actions.onRoundMissed(monitor);
+            if (!monitor.isOneOfThree()) {
+                silent.add(monitor);
+                actions.requestPeerProbes(monitor);
             }
         }
-        if ((wanted & MemberMonitor.PING) != 0) {
-            actions.ping(watch, watch.pingSequence(nowNanos));
+        if ((dueActions & MemberMonitor.PING) != 0) {
+            actions.ping(monitor, monitor.pingSequence(nowNanos));
         }
-        if (watch.isOneOfThree()) {
-            seats.turned(watch, wanted, nowNanos).ifPresent(state -> actions.report(watch, state));
-            spares.turned(watch, wanted, actions, nowNanos);
+        if (monitor.isOneOfThree()) {
+            seats.onTick(monitor, dueActions, nowNanos).ifPresent(state -> actions.report(monitor, state));
+            relocator.onTick(monitor, dueActions, actions, nowNanos);
         } else {
-            decide(watch, wanted, nowNanos);
+            decide(monitor, dueActions, nowNanos);
         }
     }
 
-    private void decide(MemberMonitor watch, int wanted, long nowNanos) {
-        boolean over = (wanted & MemberMonitor.LEASE_OVER) != 0;
-        if (watch.isRevoked() || watch.ignoresAcks(nowNanos)) {
+    private void decide(MemberMonitor monitor, int dueActions, long nowNanos) {
+        boolean over = (dueActions & MemberMonitor.LEASE_EXPIRED) != 0;
+        if (monitor.isRevoked() || monitor.ignoresAcks(nowNanos)) {
             if (over) {
-                suspect(watch, nowNanos);
+                suspect(monitor, nowNanos);
             }
             return;
         }
-        if (watch.isRetracted()) {
-            actions.assign(watch, nodeId);
+        if (monitor.isRetracted()) {
+            actions.assign(monitor, nodeId);
             return;
         }
-        Optional<String> reached = others.reached(watch.peers());
-        if (reached.isPresent() && (over || watch.repeats())) {
-            actions.assign(watch, reached.get());
-        } else if (over && (watch.isSuspected() || !isDoubtful(watch) || watch.isLongOver(nowNanos))) {
-            suspect(watch, nowNanos);
+        Optional<String> reached = peers.firstToReach(monitor.peerResults());
+        if (reached.isPresent() && (over || monitor.isRetry())) {
+            actions.assign(monitor, reached.get());
+        } else if (over && (monitor.isSuspected() || !mayBeOwnFault(monitor) || monitor.isLongExpired(nowNanos))) {
+            suspect(monitor, nowNanos);
         }
     }
 
     /** Whether this node, or its network path to the member, may cause the silence, and no other node can tell. */
-    private boolean isDoubtful(MemberMonitor watch) {
-        if (!watch.provesSilence()) {
-            return others.isEmpty() || !others.allFailed(watch.peers());
+    private boolean mayBeOwnFault(MemberMonitor monitor) {
+        if (!monitor.provesSilence()) {
+            return peers.isEmpty() || !peers.allFailed(monitor.peerResults());
         }
-        return (silent.areAllOf(onlySeats) || !watch.hasLease()) && !others.allFailed(watch.peers());
+        return (silent.suggestsOwnFault(singleSeatCount) || !monitor.hasLease())
+                && !peers.allFailed(monitor.peerResults());
     }
 
-    private void suspect(MemberMonitor watch, long nowNanos) {
-        watch.suspect(nowNanos);
-        actions.suspect(watch, watch.reason());
+    private void suspect(MemberMonitor monitor, long nowNanos) {
+        monitor.suspect(nowNanos);
+        actions.suspect(monitor, monitor.reason());
     }
 
-    /** Call this before {@link #acked}, with what the ack says about its member. */
-    public void heard(MemberMonitor watch, Availability availability, int epoch, long ackSequence, long nowNanos) {
-        if (watch.heard(availability, epoch, ackSequence, nowNanos)) {
-            actions.disconnected(watch, availability);
+    /** Call this before {@link #onAck}, with what the ack says about its member. */
+    public void onAvailability(
+            MemberMonitor monitor, Availability availability, int epoch, long ackSequence, long nowNanos) {
+        if (monitor.onAvailability(availability, epoch, ackSequence, nowNanos)) {
+            actions.onDisconnected(monitor, availability);
         }
     }
 
     /** This stalled member holds work that another one could do. */
-    public void replaceable(long incarnation, long nowNanos) {
+    public void markReplaceable(long incarnation, long nowNanos) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
-            MemberMonitor watch = find(incarnation, seat);
-            if (watch != null) {
-                watch.replaceable(nowNanos);
+            MemberMonitor monitor = find(incarnation, seat);
+            if (monitor != null) {
+                monitor.markReplaceable(nowNanos);
             }
         }
     }
@@ -402,38 +404,38 @@ public class NodeMonitor {
      *
      * @param ackSequence the member's number for it
      * @param pingSequence of the ping that it answers; 0 if it names none
-     * @return L if the ack must be confirmed, 0 if it counts but must not be confirmed, {@link #STRAY} if it has no
+     * @return L if the ack must be confirmed, 0 if it counts but must not be confirmed, {@link #IGNORED} if it has no
      *     effect
      */
-    public long acked(MemberMonitor watch, int epoch, long ackSequence, long pingSequence, long nowNanos) {
-        if (!watch.acked(epoch, ackSequence, pingSequence, nowNanos)) {
-            return STRAY;
+    public long onAck(MemberMonitor monitor, int epoch, long ackSequence, long pingSequence, long nowNanos) {
+        if (!monitor.acceptAck(epoch, ackSequence, pingSequence, nowNanos)) {
+            return IGNORED;
         }
-        silent.remove(watch);
-        long leaseNanos = watch.grant(nowNanos, isLeaseHeld(nowNanos));
-        if (leaseNanos == 0 && watch.isSuspected() && !watch.isRevoked()) {
-            watch.retract(nowNanos);
-            actions.sooner(watch);
+        silent.remove(monitor);
+        long leaseNanos = monitor.grant(nowNanos, isLeaseHeld(nowNanos));
+        if (leaseNanos == 0 && monitor.isSuspected() && !monitor.isRevoked()) {
+            monitor.retract(nowNanos);
+            actions.reschedule(monitor);
         }
-        if (watch.isOneOfThree()) {
-            seats.acked(watch, nowNanos);
+        if (monitor.isOneOfThree()) {
+            seats.onAck(monitor, nowNanos);
         } else if (leaseNanos > 0) {
-            machine.betterMonitor(watch, nowNanos).ifPresent(other -> actions.assign(watch, other));
+            antiAffinity.chooseOtherMonitor(monitor, nowNanos).ifPresent(other -> actions.assign(monitor, other));
         }
         return leaseNanos;
     }
 
     /** Another node has probed a member. */
-    public void probed(long incarnation, int epoch, String by, boolean reached, long nowNanos) {
-        MemberMonitor watch = find(incarnation);
-        if (watch != null && watch.epoch() == epoch && silent.contains(watch)) {
-            watch.peers().add(by, reached, nowNanos);
+    public void onProbeResult(long incarnation, int epoch, String by, boolean reached, long nowNanos) {
+        MemberMonitor monitor = find(incarnation);
+        if (monitor != null && monitor.epoch() == epoch && silent.contains(monitor)) {
+            monitor.peerResults().add(by, reached, nowNanos);
         }
         // a finding names no seat, and a seat's epoch may be older than the member's
         for (int number : Member.THREE_SEATS) {
             MemberMonitor seat = find(incarnation, number);
-            if (seat != null && seat.missed() > 0) {
-                seat.peers().add(by, reached, nowNanos);
+            if (seat != null && seat.missedRounds() > 0) {
+                seat.peerResults().add(by, reached, nowNanos);
             }
         }
     }
@@ -441,26 +443,26 @@ public class NodeMonitor {
     // ---- evidence
 
     /** What the leader is told about a member. */
-    public static Command.Target target(MemberMonitor watch, Evidence evidence) {
-        MonitoredMember member = watch.member();
-        return new Command.Target(
-                member.group(), member.memberId(), member.incarnation(), watch.epoch(), watch.reason(), evidence);
+    public static Command.Removal removal(MemberMonitor monitor, Evidence evidence) {
+        MonitoredMember member = monitor.member();
+        return new Command.Removal(
+                member.group(), member.memberId(), member.incarnation(), monitor.epoch(), monitor.reason(), evidence);
     }
 
     /** What the other nodes are asked about a member. */
-    public static PeerMessage.Question question(MemberMonitor watch) {
-        MonitoredMember member = watch.member();
-        return new PeerMessage.Question(member.group(), member.memberId(), member.incarnation(), watch.epoch());
+    public static PeerMessage.ProbeRequest probeRequest(MemberMonitor monitor) {
+        MonitoredMember member = monitor.member();
+        return new PeerMessage.ProbeRequest(member.group(), member.memberId(), member.incarnation(), monitor.epoch());
     }
 
     /** The request to give one of three seats to another node. */
-    public static Command.SeatMove seatMove(MemberMonitor watch, String to) {
-        MonitoredMember member = watch.member();
+    public static Command.SeatMove seatMove(MemberMonitor monitor, String to) {
+        MonitoredMember member = monitor.member();
         return new Command.SeatMove(
-                member.group(), member.memberId(), member.incarnation(), watch.seat(), watch.epoch(), to);
+                member.group(), member.memberId(), member.incarnation(), monitor.seat(), monitor.epoch(), to);
     }
 
-    public Evidence evidence(MemberMonitor watch, long nowNanos, Map<String, Long> health) {
-        return new MonitorEvidence(nodeId, watches.size(), silent.size()).of(watch, nowNanos, health);
+    public Evidence evidence(MemberMonitor monitor, long nowNanos, Map<String, Long> health) {
+        return new MonitorEvidence(nodeId, monitors.size(), silent.size()).of(monitor, nowNanos, health);
     }
 }

@@ -17,14 +17,14 @@ public final class PeerProbe {
     /** A little longer than an agent says so. */
     private static final long CONNECT_TIMEOUT_NANOS = 3_500_000_000L;
 
-    private final long partNanos;
+    private final long pingSpacingNanos;
     private final long begunNanos;
     private int sent;
     private long dueNanos;
     private boolean done;
 
     public PeerProbe(long intervalNanos, long nowNanos) {
-        this.partNanos = intervalNanos / PingRounds.PARTS;
+        this.pingSpacingNanos = intervalNanos / PingRounds.PARTS;
         this.dueNanos = nowNanos;
         this.begunNanos = nowNanos;
     }
@@ -40,11 +40,11 @@ public final class PeerProbe {
         NOTHING
     }
 
-    public Step turn(long nowNanos) {
+    public Step tick(long nowNanos) {
         if (done || nowNanos - dueNanos < 0) {
             return Step.NOTHING;
         }
-        dueNanos = nowNanos + partNanos;
+        dueNanos = nowNanos + pingSpacingNanos;
         if (sent < PINGS) {
             sent++;
             return Step.PING;
@@ -54,7 +54,7 @@ public final class PeerProbe {
     }
 
     /** Returns whether this answer leaves the member's availability open. The probe then starts over, at {@link #dueNanos}. */
-    public boolean retryAfter(Availability answer, long nowNanos) {
+    public boolean restartIfConnecting(Availability answer, long nowNanos) {
         boolean retries = answer == Availability.CONNECTING && !done && nowNanos - begunNanos < CONNECT_TIMEOUT_NANOS;
         if (retries) {
             sent = 0;
@@ -64,10 +64,10 @@ public final class PeerProbe {
     }
 
     /** The member answered; false if this was already known, or is too late. */
-    public boolean answered() {
-        boolean news = !done;
+    public boolean onAnswer() {
+        boolean isFirst = !done;
         done = true;
-        return news;
+        return isFirst;
     }
 
     public boolean isDone() {

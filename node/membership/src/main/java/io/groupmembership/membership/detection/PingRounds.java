@@ -45,17 +45,17 @@ final class PingRounds {
     private int proven;
 
     /**
-     * @param greetingNanos the time of the first ping
-     * @param firstNanos the start of the first round, which is not earlier
+     * @param firstPingNanos the time of the first ping
+     * @param firstRoundNanos the start of the first round, which is not earlier
      * @param isLenient whether the monitor is late only after half of the interval, not after a fifth
      */
-    PingRounds(GroupPolicy policy, long greetingNanos, long firstNanos, boolean isLenient) {
+    PingRounds(GroupPolicy policy, long firstPingNanos, long firstRoundNanos, boolean isLenient) {
         this.isLenient = isLenient;
         this.periodNanos = Long.MAX_VALUE;
         setPolicy(policy);
-        this.roundNanos = firstNanos;
-        this.stepNanos = greetingNanos;
-        this.lateNanos = greetingNanos;
+        this.roundNanos = firstRoundNanos;
+        this.stepNanos = firstPingNanos;
+        this.lateNanos = firstPingNanos;
     }
 
     void setPolicy(GroupPolicy policy) {
@@ -69,7 +69,7 @@ final class PingRounds {
     }
 
     /** The time between the pings of a round. */
-    long partNanos() {
+    long pingSpacingNanos() {
         return periodNanos / PARTS;
     }
 
@@ -77,7 +77,7 @@ final class PingRounds {
         return stepNanos;
     }
 
-    int missed() {
+    int missedRounds() {
         return missed;
     }
 
@@ -85,29 +85,29 @@ final class PingRounds {
      * Whether enough rounds were missed, together with the one in which the lease expires, to consider the member gone.
      */
     boolean missedEnough() {
-        return missed >= enough();
+        return missed >= requiredMissedRounds();
     }
 
     /** Whether as many rounds were missed while the monitor was on time. */
-    boolean proveSilence() {
-        return proven >= enough();
+    boolean provesSilence() {
+        return proven >= requiredMissedRounds();
     }
 
     /** Whether the monitor has been on time since then. */
     boolean wasOnTimeSince(long sinceNanos, long nowNanos) {
-        return lateNanos - sinceNanos <= 0 && nowNanos - stepNanos <= latenessNanos();
+        return lateNanos - sinceNanos <= 0 && nowNanos - stepNanos <= toleranceNanos();
     }
 
-    private long latenessNanos() {
-        return isLenient ? periodNanos / 2 : partNanos();
+    private long toleranceNanos() {
+        return isLenient ? periodNanos / 2 : pingSpacingNanos();
     }
 
-    int enough() {
+    int requiredMissedRounds() {
         return Math.max(1, misses - 1);
     }
 
     /** Whether the present ping is a repetition. */
-    boolean repeats() {
+    boolean isRetry() {
         return step > 1;
     }
 
@@ -117,11 +117,11 @@ final class PingRounds {
      * @param unread whether there may be unread acks
      * @return {@link MemberMonitor#PING} and {@link MemberMonitor#ROUND_MISSED}, as bits
      */
-    int turn(long nowNanos, boolean unread) {
+    int tick(long nowNanos, boolean unread) {
         if (nowNanos - stepNanos < 0) {
             return 0;
         }
-        if (unread || nowNanos - stepNanos > latenessNanos()) {
+        if (unread || nowNanos - stepNanos > toleranceNanos()) {
             late = true;
             lateNanos = nowNanos;
         }
@@ -130,33 +130,33 @@ final class PingRounds {
 
     private int step(long nowNanos) {
         if (!inRounds) {
-            return greet(nowNanos);
+            return stepBeforeRounds(nowNanos);
         }
-        int wanted = 0;
+        int dueActions = 0;
         if (step == PINGS || (step > 0 && answered)) {
-            wanted = endRound();
+            dueActions = endRound();
             beginRoundAfter(nowNanos);
             if (nowNanos - stepNanos < 0) {
-                return wanted;
+                return dueActions;
             }
         }
         if (step == 0) {
             answered = false;
             unsent = 0;
-            late = nowNanos - roundNanos > latenessNanos();
+            late = nowNanos - roundNanos > toleranceNanos();
         }
         step++;
-        stepNanos = roundNanos + step * partNanos();
-        return wanted | MemberMonitor.PING;
+        stepNanos = roundNanos + step * pingSpacingNanos();
+        return dueActions | MemberMonitor.PING;
     }
 
-    private int greet(long nowNanos) {
+    private int stepBeforeRounds(long nowNanos) {
         if (answered || nowNanos - roundNanos >= 0) {
             inRounds = true;
             stepNanos = roundNanos;
             return nowNanos - stepNanos >= 0 ? step(nowNanos) : 0;
         }
-        stepNanos = MemberMonitor.earlier(nowNanos + partNanos(), roundNanos);
+        stepNanos = MemberMonitor.earlier(nowNanos + pingSpacingNanos(), roundNanos);
         return MemberMonitor.PING;
     }
 
@@ -182,24 +182,24 @@ final class PingRounds {
      * otherwise a node that loses its lease again and again would never detect a crash.
      */
     void idle(long nowNanos) {
-        missed = Math.min(missed, enough() - 1);
-        proven = Math.min(proven, enough() - 1);
+        missed = Math.min(missed, requiredMissedRounds() - 1);
+        proven = Math.min(proven, requiredMissedRounds() - 1);
         step = 0;
         inRounds = false;
         answered = false;
         if (nowNanos - roundNanos >= 0) {
             roundNanos += (Math.floorDiv(nowNanos - roundNanos, periodNanos) + 1) * periodNanos;
         }
-        stepNanos = MemberMonitor.earlier(nowNanos + partNanos(), roundNanos);
+        stepNanos = MemberMonitor.earlier(nowNanos + pingSpacingNanos(), roundNanos);
     }
 
     /** The requested ping could not be sent. */
-    void unsent() {
+    void onSendFailed() {
         unsent++;
         late = true;
     }
 
-    void answered() {
+    void onAck() {
         answered = true;
         missed = 0;
         proven = 0;

@@ -1,6 +1,6 @@
 package io.groupmembership.membership.detection;
 
-import io.groupmembership.membership.Command.Target;
+import io.groupmembership.membership.Command.Removal;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * are removed with one command. So a new leader first waits for a report from every node. Revoked members are removed
  * at once, because nobody dies together with them.
  *
- * <p>A mass failure overloads the nodes: suspicions are late or get lost, and reports overtake them. So {@value #MANY}
+ * <p>A mass failure overloads the nodes: suspicions are late or get lost, and reports overtake them. So {@value #MASS_FAILURE_MEMBERS}
  * or more suspected members wait up to one more interval: until they are as many as the reports have counted, and the
  * group has been quiet for the time in which a lost suspicion is repeated. Quiet means no new suspicion, and no missing
  * member. The count alone can be too low: the first member may be suspected before the last one has missed a round.
@@ -34,32 +34,32 @@ import java.util.stream.Collectors;
  * get lost. It is repeated for the whole group, because it may overtake the first one. Not thread-safe.
  */
 public final class RemovalBatcher {
-    private static final long AGAIN_NANOS = MemberMonitor.REPEAT_NANOS;
-    private static final int MANY = 100;
+    private static final long RETRY_NANOS = MemberMonitor.RETRY_NANOS;
+    private static final int MASS_FAILURE_MEMBERS = 100;
 
-    private static final class Held {
-        private Target target;
+    private static final class Suspicion {
+        private Removal target;
         private final long sinceNanos;
         private long proposedNanos;
         private boolean proposed;
-        private boolean told = true;
+        private boolean reportedSinceProposal = true;
 
-        Held(Target target, long nowNanos) {
+        Suspicion(Removal target, long nowNanos) {
             this.target = target;
             this.sinceNanos = nowNanos;
         }
 
-        boolean isDueAgain(long nowNanos) {
-            return proposed && told && nowNanos - proposedNanos >= AGAIN_NANOS;
+        boolean isRetryDue(long nowNanos) {
+            return proposed && reportedSinceProposal && nowNanos - proposedNanos >= RETRY_NANOS;
         }
     }
 
-    private record Missing(Map<GroupKey, Integer> members, long atNanos) {}
+    private record MissingReport(Map<GroupKey, Integer> members, long atNanos) {}
 
     /** The suspected members of a group whose removal has not been proposed. */
-    private record Waiting(int members, long shortestNanos, long longestNanos) {
-        Waiting and(Waiting other) {
-            return new Waiting(
+    private record PendingBatch(int members, long shortestNanos, long longestNanos) {
+        PendingBatch and(PendingBatch other) {
+            return new PendingBatch(
                     members + other.members,
                     Math.min(shortestNanos, other.shortestNanos),
                     Math.max(longestNanos, other.longestNanos));
@@ -67,43 +67,43 @@ public final class RemovalBatcher {
     }
 
     /** What the nodes have reported about a group since it was last cut or healthy. */
-    private static final class Reported {
-        private final Map<String, Integer> mostByNode = new HashMap<>();
+    private static final class GroupReports {
+        private final Map<String, Integer> maxByNode = new HashMap<>();
         private long lastNanos;
 
         void add(String nodeId, int members, long nowNanos) {
-            mostByNode.merge(nodeId, members, Math::max);
+            maxByNode.merge(nodeId, members, Math::max);
             lastNanos = nowNanos;
         }
 
         int members() {
-            return mostByNode.values().stream().mapToInt(Integer::intValue).sum();
+            return maxByNode.values().stream().mapToInt(Integer::intValue).sum();
         }
     }
 
     private final ClusterTiming timing;
-    private final Map<Long, Held> suspicions = new LinkedHashMap<>();
-    private final Map<String, Missing> missing = new HashMap<>();
-    private final Map<GroupKey, Reported> reported = new HashMap<>();
+    private final Map<Long, Suspicion> suspicions = new LinkedHashMap<>();
+    private final Map<String, MissingReport> missing = new HashMap<>();
+    private final Map<GroupKey, GroupReports> reported = new HashMap<>();
 
     public RemovalBatcher(ClusterTiming timing) {
         this.timing = timing;
     }
 
     /** A monitor reports that a member is gone. */
-    public void suspected(Target target, long nowNanos) {
-        Held held = suspicions.get(target.incarnation());
-        if (held == null || held.target.assignmentEpoch() < target.assignmentEpoch()) {
-            suspicions.put(target.incarnation(), new Held(target, nowNanos));
-        } else if (held.target.assignmentEpoch() == target.assignmentEpoch()) {
-            held.target = target;
-            held.told = true;
+    public void onSuspicion(Removal target, long nowNanos) {
+        Suspicion suspicion = suspicions.get(target.incarnation());
+        if (suspicion == null || suspicion.target.assignmentEpoch() < target.assignmentEpoch()) {
+            suspicions.put(target.incarnation(), new Suspicion(target, nowNanos));
+        } else if (suspicion.target.assignmentEpoch() == target.assignmentEpoch()) {
+            suspicion.target = target;
+            suspicion.reportedSinceProposal = true;
         }
     }
 
     /** Records how many members of each group miss their rounds; a monitor reports this with each beat. */
-    public void missing(String nodeId, Map<GroupKey, Integer> members, long nowNanos) {
-        Missing before = missing.put(nodeId, new Missing(members, nowNanos));
+    public void onMissingReport(String nodeId, Map<GroupKey, Integer> members, long nowNanos) {
+        MissingReport before = missing.put(nodeId, new MissingReport(members, nowNanos));
         if (before != null) {
             // the last of those may have been suspected just before this report
             before.members().keySet().forEach(group -> reportedOf(group).add(nodeId, 0, nowNanos));
@@ -111,47 +111,47 @@ public final class RemovalBatcher {
         members.forEach((group, count) -> reportedOf(group).add(nodeId, count, nowNanos));
     }
 
-    private Reported reportedOf(GroupKey group) {
-        return reported.computeIfAbsent(group, _ -> new Reported());
+    private GroupReports reportedOf(GroupKey group) {
+        return reported.computeIfAbsent(group, _ -> new GroupReports());
     }
 
     /** The members to remove now. */
-    public List<Target> due(MembershipState state, long nowNanos) {
-        suspicions.values().removeIf(held -> !matters(held.target, state));
-        Map<GroupKey, Waiting> waiting = waiting(nowNanos);
+    public List<Removal> takeDue(MembershipState state, long nowNanos) {
+        suspicions.values().removeIf(suspicion -> !isCurrent(suspicion.target, state));
+        Map<GroupKey, PendingBatch> waiting = waiting(nowNanos);
         forgetOldReports(waiting.keySet(), nowNanos);
         Set<GroupKey> complete = waiting.entrySet().stream()
                 .filter(group -> isComplete(group.getKey(), group.getValue(), state, nowNanos))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
         reported.keySet().removeAll(complete);
-        Set<GroupKey> again = suspicions.values().stream()
-                .filter(held -> held.isDueAgain(nowNanos))
-                .map(held -> held.target.group())
+        Set<GroupKey> retried = suspicions.values().stream()
+                .filter(suspicion -> suspicion.isRetryDue(nowNanos))
+                .map(suspicion -> suspicion.target.group())
                 .collect(Collectors.toSet());
-        List<Target> due = new ArrayList<>();
-        for (Held held : suspicions.values()) {
-            GroupKey group = held.target.group();
-            if (held.proposed ? again.contains(group) : !isCrash(held) || complete.contains(group)) {
-                held.proposed = true;
-                held.told = false;
-                held.proposedNanos = nowNanos;
-                due.add(held.target);
+        List<Removal> due = new ArrayList<>();
+        for (Suspicion suspicion : suspicions.values()) {
+            GroupKey group = suspicion.target.group();
+            if (suspicion.proposed ? retried.contains(group) : !isCrash(suspicion) || complete.contains(group)) {
+                suspicion.proposed = true;
+                suspicion.reportedSinceProposal = false;
+                suspicion.proposedNanos = nowNanos;
+                due.add(suspicion.target);
             }
         }
         return due;
     }
 
-    private static boolean isCrash(Held held) {
-        return held.target.reason() == LeaveReason.CRASHED;
+    private static boolean isCrash(Suspicion suspicion) {
+        return suspicion.target.reason() == LeaveReason.CRASHED;
     }
 
-    private Map<GroupKey, Waiting> waiting(long nowNanos) {
-        Map<GroupKey, Waiting> waiting = new HashMap<>();
-        for (Held held : suspicions.values()) {
-            if (!held.proposed && isCrash(held)) {
-                long nanos = nowNanos - held.sinceNanos;
-                waiting.merge(held.target.group(), new Waiting(1, nanos, nanos), Waiting::and);
+    private Map<GroupKey, PendingBatch> waiting(long nowNanos) {
+        Map<GroupKey, PendingBatch> waiting = new HashMap<>();
+        for (Suspicion suspicion : suspicions.values()) {
+            if (!suspicion.proposed && isCrash(suspicion)) {
+                long nanos = nowNanos - suspicion.sinceNanos;
+                waiting.merge(suspicion.target.group(), new PendingBatch(1, nanos, nanos), PendingBatch::and);
             }
         }
         return waiting;
@@ -164,18 +164,18 @@ public final class RemovalBatcher {
         reported.keySet().retainAll(unhealthy);
     }
 
-    private boolean mayGrow(GroupKey group, Waiting waiting, long nowNanos) {
-        long quietNanos = AGAIN_NANOS + timing.tickNanos();
-        Reported reports = reported.get(group);
+    private boolean mayGrow(GroupKey group, PendingBatch waiting, long nowNanos) {
+        long quietNanos = RETRY_NANOS + timing.tickNanos();
+        GroupReports reports = reported.get(group);
         return waiting.shortestNanos() < quietNanos
                 || (reports != null
                         && (waiting.members() < reports.members() || nowNanos - reports.lastNanos < quietNanos));
     }
 
-    private boolean isComplete(GroupKey group, Waiting waiting, MembershipState state, long nowNanos) {
-        long intervalNanos = state.policy(group).slowest().intervalMillis() * 1_000_000L;
+    private boolean isComplete(GroupKey group, PendingBatch waiting, MembershipState state, long nowNanos) {
+        long intervalNanos = state.policy(group).singleSeatFallback().intervalMillis() * 1_000_000L;
         long waitedNanos = waiting.longestNanos() - timing.tickNanos();
-        if (waiting.members() >= MANY && mayGrow(group, waiting, nowNanos)) {
+        if (waiting.members() >= MASS_FAILURE_MEMBERS && mayGrow(group, waiting, nowNanos)) {
             return waitedNanos >= 2 * intervalNanos;
         }
         return waitedNanos >= intervalNanos
@@ -185,7 +185,7 @@ public final class RemovalBatcher {
                         .allMatch(report -> report != null && !report.members().containsKey(group));
     }
 
-    private static boolean matters(Target target, MembershipState state) {
+    private static boolean isCurrent(Removal target, MembershipState state) {
         Optional<Member> member = state.member(target.group(), target.memberId());
         return member.isPresent()
                 && member.get().incarnation() == target.incarnation()

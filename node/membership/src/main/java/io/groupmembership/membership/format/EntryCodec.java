@@ -2,17 +2,17 @@ package io.groupmembership.membership.format;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeaveReason;
-import io.groupmembership.membership.LimitSetting;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.Request.IdempotencyKey;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
@@ -69,7 +69,7 @@ public final class EntryCodec {
     private static final int DELETE_GROUP = 18;
     private static final int IF_LEADER = 19;
     private static final int PUT_POLICY_WITH_SEATS = 20;
-    private static final int CONDEMN = 21;
+    private static final int REVOKE_SUSPECTED = 21;
     private static final int PUT_SHARDS = 22;
     private static final int MOVE_SHARDS = 23;
     private static final int REPORT_SHARDS = 24;
@@ -87,7 +87,7 @@ public final class EntryCodec {
     private static final int LEADS = 2;
     private static final int DESCRIBED = 3;
     private static final int GIVES_UP = 4;
-    private static final int LASTING = 5;
+    private static final int SURVIVES_REJOIN = 5;
     private static final int KEEPS_DRAIN = 6;
 
     // tags of conditions
@@ -126,7 +126,7 @@ public final class EntryCodec {
                 .putLong(batch.sequence())
                 .putLong(batch.lowestPending())
                 .putSize(batch.requests().size(), MAX_REQUESTS);
-        for (Request request : batch.requests()) {
+        for (CommandRequest request : batch.requests()) {
             out.putBoolean(request.idempotencyKey().isPresent());
             request.idempotencyKey()
                     .ifPresent(key -> out.putLong(key.high()).putLong(key.low()).putLong(key.fingerprint()));
@@ -140,7 +140,7 @@ public final class EntryCodec {
      *
      * @throws CorruptDataException if the bytes are not a stamped batch
      */
-    public static Entry decode(byte[] stampAndBatch) {
+    public static LogEntry decode(byte[] stampAndBatch) {
         WireReader in = new WireReader(stampAndBatch);
         String leader = in.getString(TEXT_BYTES);
         long leaderMillis = in.getLong();
@@ -153,17 +153,17 @@ public final class EntryCodec {
         long sequence = in.getLong();
         long lowestPending = in.getLong();
         int count = in.getSize(MAX_REQUESTS);
-        List<Request> requests = new ArrayList<>(count);
+        List<CommandRequest> requests = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Optional<IdempotencyKey> key = in.getBoolean()
                     ? Optional.of(new IdempotencyKey(in.getLong(), in.getLong(), in.getLong()))
                     : Optional.empty();
-            requests.add(new Request(key, readCommand(in)));
+            requests.add(new CommandRequest(key, readCommand(in)));
         }
         if (!in.atEnd()) {
             throw new CorruptDataException("extra bytes after a log entry");
         }
-        return new Entry(leader, leaderMillis, new Batch(origin, sequence, lowestPending, requests));
+        return new LogEntry(leader, leaderMillis, new Batch(origin, sequence, lowestPending, requests));
     }
 
     private static void write(WireWriter out, Command command) {
@@ -194,7 +194,7 @@ public final class EntryCodec {
                     write(out, evidence);
                 }
             }
-            case Command.Remove(List<Command.Target> targets) -> {
+            case Command.Remove(List<Command.Removal> targets) -> {
                 out.putByte(REMOVE).putSize(targets.size());
                 targets.forEach(target -> write(out, target));
             }
@@ -203,8 +203,8 @@ public final class EntryCodec {
                 write(out.putByte(withSeats ? PUT_POLICY_WITH_SEATS : PUT_POLICY), group);
                 write(out, policy, withSeats);
             }
-            case Command.Condemn(List<Command.Condemned> members) -> {
-                out.putByte(CONDEMN).putSize(members.size(), Command.Condemn.MAX_MEMBERS);
+            case Command.RevokeSuspected(List<Command.SuspectedMember> members) -> {
+                out.putByte(REVOKE_SUSPECTED).putSize(members.size(), Command.RevokeSuspected.MAX_MEMBERS);
                 members.forEach(member -> {
                     write(out, member.group());
                     out.putString(member.memberId(), TEXT_BYTES).putLong(member.incarnation());
@@ -226,7 +226,7 @@ public final class EntryCodec {
                 write(out.putByte(PUT_SHARDS), group);
                 out.putSize(count, Limits.SHARDS);
             }
-            case Command.MoveShards(GroupKey group, List<Command.Move> moves) -> {
+            case Command.MoveShards(GroupKey group, List<Command.ShardMove> moves) -> {
                 write(out.putByte(MOVE_SHARDS), group);
                 ShardCodec.writeMoves(out, moves);
             }
@@ -293,7 +293,7 @@ public final class EntryCodec {
                         .putLong(incarnation)
                         .putBoolean(now);
             }
-            case Command.PutLimits(boolean whole, List<LimitSetting> settings) ->
+            case Command.PutLimits(boolean whole, List<NamespaceLimitSetting> settings) ->
                 LimitCodec.write(out.putByte(PUT_LIMITS).putBoolean(whole), settings);
             case Command.DeleteNamespace(String namespace, boolean evicts) ->
                 out.putByte(DELETE_NAMESPACE).putString(namespace, TEXT_BYTES).putBoolean(evicts);
@@ -329,7 +329,7 @@ public final class EntryCodec {
             case Command.Amendment.Ready(boolean ready) -> out.putByte(READY).putBoolean(ready);
             case Command.Amendment.Leads(boolean willing) -> out.putByte(LEADS).putBoolean(willing);
             case Command.Amendment.GivesUp(long token) -> out.putByte(GIVES_UP).putLong(token);
-            case Command.Amendment.Lasting() -> out.putByte(LASTING);
+            case Command.Amendment.SurvivesRejoin() -> out.putByte(SURVIVES_REJOIN);
             case Command.Amendment.KeepsDrain() -> out.putByte(KEEPS_DRAIN);
             case Command.Amendment.Described(Map<String, String> metadata) -> {
                 out.putByte(DESCRIBED).putSize(metadata.size(), Limits.METADATA_BYTES);
@@ -348,7 +348,7 @@ public final class EntryCodec {
             case LEADS -> new Command.Amendment.Leads(in.getBoolean());
             case DESCRIBED -> new Command.Amendment.Described(MemberSpec.readMetadata(in));
             case GIVES_UP -> new Command.Amendment.GivesUp(in.getLong());
-            case LASTING -> new Command.Amendment.Lasting();
+            case SURVIVES_REJOIN -> new Command.Amendment.SurvivesRejoin();
             case KEEPS_DRAIN -> new Command.Amendment.KeepsDrain();
             default -> throw new CorruptDataException("unknown tag of an amendment: " + tag);
         };
@@ -377,9 +377,9 @@ public final class EntryCodec {
                         tag == LEAVE ? Evidence.NONE : readEvidence(in));
             case REMOVE -> {
                 int count = in.getSize(Integer.MAX_VALUE);
-                List<Command.Target> targets = new ArrayList<>();
+                List<Command.Removal> targets = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    targets.add(readTarget(in));
+                    targets.add(readRemoval(in));
                 }
                 yield new Command.Remove(targets);
             }
@@ -431,12 +431,12 @@ public final class EntryCodec {
             case REJOIN -> new Command.Rejoin(readGroup(in), MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)));
             case DELETE_GROUP -> new Command.DeleteGroup(readGroup(in));
             case IF_LEADER -> new Command.IfLeader(readGroup(in), in.getLong(), readKvWrite(in, in.getByte()));
-            case CONDEMN -> {
-                List<Command.Condemned> members = new ArrayList<>();
-                for (int left = in.getSize(Command.Condemn.MAX_MEMBERS); left > 0; left--) {
-                    members.add(new Command.Condemned(readGroup(in), in.getString(TEXT_BYTES), in.getLong()));
+            case REVOKE_SUSPECTED -> {
+                List<Command.SuspectedMember> members = new ArrayList<>();
+                for (int left = in.getSize(Command.RevokeSuspected.MAX_MEMBERS); left > 0; left--) {
+                    members.add(new Command.SuspectedMember(readGroup(in), in.getString(TEXT_BYTES), in.getLong()));
                 }
-                yield new Command.Condemn(members);
+                yield new Command.RevokeSuspected(members);
             }
             case PUT_SHARDS -> new Command.PutShards(readGroup(in), in.getSize(Limits.SHARDS));
             case MOVE_SHARDS -> new Command.MoveShards(readGroup(in), ShardCodec.readMoves(in));
@@ -498,8 +498,8 @@ public final class EntryCodec {
         return new Command.Beat(in.getString(TEXT_BYTES), in.getLong(), in.getLong(), in.getLong());
     }
 
-    static Command.Target readTarget(WireReader in) {
-        return new Command.Target(
+    static Command.Removal readRemoval(WireReader in) {
+        return new Command.Removal(
                 readGroup(in),
                 in.getString(TEXT_BYTES),
                 in.getLong(),
@@ -508,7 +508,7 @@ public final class EntryCodec {
                 readEvidence(in));
     }
 
-    public static void write(WireWriter out, Command.Target target) {
+    public static void write(WireWriter out, Command.Removal target) {
         write(out, target.group());
         out.putString(target.memberId(), TEXT_BYTES)
                 .putLong(target.incarnation())

@@ -1,6 +1,6 @@
 package io.groupmembership.membership.format;
 
-import io.groupmembership.membership.LimitSetting;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
@@ -15,17 +15,17 @@ public final class LimitCodec {
 
     private LimitCodec() {}
 
-    public static void write(WireWriter out, List<LimitSetting> settings) {
+    public static void write(WireWriter out, List<NamespaceLimitSetting> settings) {
         out.putSize(settings.size(), MAX_SETTINGS);
         settings.forEach(setting -> out.putString(setting.namespace(), Limits.NAME_CHARACTERS)
                 .putSize(LIMITS.indexOf(setting.limit()))
                 .putLong(setting.max()));
     }
 
-    public static List<LimitSetting> read(WireReader in) {
-        List<LimitSetting> settings = new ArrayList<>();
+    public static List<NamespaceLimitSetting> read(WireReader in) {
+        List<NamespaceLimitSetting> settings = new ArrayList<>();
         for (int left = in.getSize(MAX_SETTINGS); left > 0; left--) {
-            settings.add(new LimitSetting(
+            settings.add(new NamespaceLimitSetting(
                     in.getString(Limits.NAME_CHARACTERS), LIMITS.get(in.getSize(LIMITS.size() - 1)), in.getLong()));
         }
         return settings;

@@ -15,7 +15,7 @@ import java.util.Map;
 /** The encoding of messages between nodes: version 1 (1 byte), a tag, then fields. */
 public final class PeerMessageCodec {
     /** More entries than a message ever has. */
-    public static final int MOST = 5_000;
+    public static final int MAX_ITEMS = 5_000;
 
     private static final int VERSION = 1;
     private static final int TEXT_BYTES = 4_096;
@@ -26,7 +26,7 @@ public final class PeerMessageCodec {
         WireWriter out = new WireWriter(256);
         out.putByte(VERSION);
         switch (message) {
-            case PeerMessage.Report(Command.Beat beat, Map<GroupKey, Integer> missing) -> {
+            case PeerMessage.NodeReport(Command.Beat beat, Map<GroupKey, Integer> missing) -> {
                 EntryCodec.write(out.putByte(1), beat);
                 out.putSize(missing.size());
                 missing.forEach((group, members) -> {
@@ -34,29 +34,29 @@ public final class PeerMessageCodec {
                     out.putSize(members);
                 });
             }
-            case PeerMessage.Suspicions(List<Command.Target> targets) -> {
-                out.putByte(2).putSize(targets.size(), MOST);
+            case PeerMessage.Suspicions(List<Command.Removal> targets) -> {
+                out.putByte(2).putSize(targets.size(), MAX_ITEMS);
                 targets.forEach(target -> EntryCodec.write(out, target));
             }
-            case PeerMessage.Questions(String asker, List<PeerMessage.Question> questions) -> {
-                out.putByte(3).putString(asker, TEXT_BYTES).putSize(questions.size(), MOST);
-                questions.forEach(question -> {
-                    EntryCodec.write(out, question.group());
-                    out.putString(question.memberId(), TEXT_BYTES)
-                            .putLong(question.incarnation())
-                            .putSize(question.assignmentEpoch());
+            case PeerMessage.ProbeRequests(String requester, List<PeerMessage.ProbeRequest> requests) -> {
+                out.putByte(3).putString(requester, TEXT_BYTES).putSize(requests.size(), MAX_ITEMS);
+                requests.forEach(request -> {
+                    EntryCodec.write(out, request.group());
+                    out.putString(request.memberId(), TEXT_BYTES)
+                            .putLong(request.incarnation())
+                            .putSize(request.assignmentEpoch());
                 });
             }
             case PeerMessage.SeatReports(List<PeerMessage.SeatReport> reports) -> {
-                out.putByte(5).putSize(reports.size(), MOST);
+                out.putByte(5).putSize(reports.size(), MAX_ITEMS);
                 reports.forEach(report -> EntryCodec.write(
                         out.putByte(report.seat() - 1).putByte(report.state().ordinal()), report.target()));
             }
-            case PeerMessage.Findings(String by, List<PeerMessage.Finding> findings) -> {
-                out.putByte(4).putString(by, TEXT_BYTES).putSize(findings.size(), MOST);
-                findings.forEach(finding -> out.putLong(finding.incarnation())
-                        .putSize(finding.assignmentEpoch())
-                        .putBoolean(finding.reached()));
+            case PeerMessage.ProbeResults(String by, List<PeerMessage.ProbeResult> results) -> {
+                out.putByte(4).putString(by, TEXT_BYTES).putSize(results.size(), MAX_ITEMS);
+                results.forEach(result -> out.putLong(result.incarnation())
+                        .putSize(result.assignmentEpoch())
+                        .putBoolean(result.reached()));
             }
         }
         return out.toByteArray();
@@ -85,43 +85,44 @@ public final class PeerMessageCodec {
                 for (int left = in.getSize(Integer.MAX_VALUE); left > 0; left--) {
                     missing.put(EntryCodec.readGroup(in), in.getSize(Integer.MAX_VALUE));
                 }
-                yield new PeerMessage.Report(beat, missing);
+                yield new PeerMessage.NodeReport(beat, missing);
             }
             case 2 -> {
-                List<Command.Target> targets = new ArrayList<>();
-                for (int left = in.getSize(MOST); left > 0; left--) {
-                    targets.add(EntryCodec.readTarget(in));
+                List<Command.Removal> targets = new ArrayList<>();
+                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
+                    targets.add(EntryCodec.readRemoval(in));
                 }
                 yield new PeerMessage.Suspicions(targets);
             }
             case 3 -> {
-                String asker = in.getString(TEXT_BYTES);
-                List<PeerMessage.Question> questions = new ArrayList<>();
-                for (int left = in.getSize(MOST); left > 0; left--) {
-                    questions.add(new PeerMessage.Question(
+                String requester = in.getString(TEXT_BYTES);
+                List<PeerMessage.ProbeRequest> requests = new ArrayList<>();
+                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
+                    requests.add(new PeerMessage.ProbeRequest(
                             EntryCodec.readGroup(in),
                             in.getString(TEXT_BYTES),
                             in.getLong(),
                             in.getSize(Integer.MAX_VALUE)));
                 }
-                yield new PeerMessage.Questions(asker, questions);
+                yield new PeerMessage.ProbeRequests(requester, requests);
             }
             case 4 -> {
                 String by = in.getString(TEXT_BYTES);
-                List<PeerMessage.Finding> findings = new ArrayList<>();
-                for (int left = in.getSize(MOST); left > 0; left--) {
-                    findings.add(new PeerMessage.Finding(in.getLong(), in.getSize(Integer.MAX_VALUE), in.getBoolean()));
+                List<PeerMessage.ProbeResult> results = new ArrayList<>();
+                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
+                    results.add(
+                            new PeerMessage.ProbeResult(in.getLong(), in.getSize(Integer.MAX_VALUE), in.getBoolean()));
                 }
-                yield new PeerMessage.Findings(by, findings);
+                yield new PeerMessage.ProbeResults(by, results);
             }
             case 5 -> {
                 List<PeerMessage.SeatReport> reports = new ArrayList<>();
                 PeerMessage.SeatState[] states = PeerMessage.SeatState.values();
-                for (int left = in.getSize(MOST); left > 0; left--) {
+                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
                     reports.add(new PeerMessage.SeatReport(
                             1 + in.getSize(Member.THREE_SEATS.size() - 1),
                             states[in.getSize(states.length - 1)],
-                            EntryCodec.readTarget(in)));
+                            EntryCodec.readRemoval(in)));
                 }
                 yield new PeerMessage.SeatReports(reports);
             }

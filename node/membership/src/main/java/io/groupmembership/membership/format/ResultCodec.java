@@ -49,9 +49,9 @@ public final class ResultCodec {
         return results;
     }
 
-    public static void write(WireWriter out, List<Result> results, int most) {
-        if (results.size() > most) {
-            throw new IllegalArgumentException("more than " + most + " results");
+    public static void write(WireWriter out, List<Result> results, int max) {
+        if (results.size() > max) {
+            throw new IllegalArgumentException("more than " + max + " results");
         }
         out.putSize(results.size());
         results.forEach(result -> write(out, result));
@@ -106,9 +106,9 @@ public final class ResultCodec {
             case Result.Refused(Refusal reason, long number) ->
                 out.putByte(REFUSED).putSize(reason.ordinal()).putLong(number);
             case Result.Revoked(long incarnation) -> out.putByte(REVOKED).putLong(incarnation);
-            case Result.Amended(long incarnation, long view, LeadEligibility leading) -> {
+            case Result.Amended(long incarnation, long view, LeadEligibility eligibility) -> {
                 out.putByte(AMENDED).putLong(incarnation).putLong(view);
-                writeLeading(out, leading);
+                writeEligibility(out, eligibility);
             }
         }
     }
@@ -134,18 +134,18 @@ public final class ResultCodec {
             case WRITTEN -> new Result.Written(in.getLong(), in.getBoolean());
             case REFUSED -> new Result.Refused(Refusal.values()[in.getSize(Refusal.values().length - 1)], in.getLong());
             case REVOKED -> new Result.Revoked(in.getLong());
-            case AMENDED -> new Result.Amended(in.getLong(), in.getLong(), readLeading(in));
+            case AMENDED -> new Result.Amended(in.getLong(), in.getLong(), readEligibility(in));
             default -> throw new CorruptDataException("unknown tag of a result: " + tag);
         };
     }
 
-    public static void writeLeading(WireWriter out, LeadEligibility leading) {
-        out.putSize((leading.drained() ? DRAINED : 0) | (leading.yields() ? YIELDS : 0))
-                .putBoolean(leading.unready())
-                .putLong(leading.order());
+    public static void writeEligibility(WireWriter out, LeadEligibility eligibility) {
+        out.putSize((eligibility.drained() ? DRAINED : 0) | (eligibility.yields() ? YIELDS : 0))
+                .putBoolean(eligibility.unready())
+                .putLong(eligibility.order());
     }
 
-    public static LeadEligibility readLeading(WireReader in) {
+    public static LeadEligibility readEligibility(WireReader in) {
         int flags = in.getSize(DRAINED | YIELDS);
         return new LeadEligibility((flags & DRAINED) != 0, in.getBoolean(), in.getLong(), (flags & YIELDS) != 0);
     }

@@ -16,16 +16,16 @@ public final class ShardCodec {
 
     private ShardCodec() {}
 
-    static void writeMoves(WireWriter out, List<Command.Move> moves) {
+    static void writeMoves(WireWriter out, List<Command.ShardMove> moves) {
         out.putSize(moves.size(), Limits.SHARDS);
-        for (Command.Move move : moves) {
-            out.putLong(move.heir()).putSize(move.shards().size(), Limits.SHARDS);
+        for (Command.ShardMove move : moves) {
+            out.putLong(move.transferee()).putSize(move.shards().size(), Limits.SHARDS);
             move.shards().forEach(shard -> out.putSize(shard, LAST_SHARD));
         }
     }
 
-    static List<Command.Move> readMoves(WireReader in) {
-        return readList(in, () -> new Command.Move(in.getLong(), readList(in, () -> in.getSize(LAST_SHARD))));
+    static List<Command.ShardMove> readMoves(WireReader in) {
+        return readList(in, () -> new Command.ShardMove(in.getLong(), readList(in, () -> in.getSize(LAST_SHARD))));
     }
 
     static void writeGrants(WireWriter out, List<Grant> grants) {
@@ -64,9 +64,9 @@ public final class ShardCodec {
         return readList(in, Limits.SHARDS, item);
     }
 
-    private static <T> List<T> readList(WireReader in, int most, Supplier<T> item) {
+    private static <T> List<T> readList(WireReader in, int max, Supplier<T> item) {
         List<T> items = new ArrayList<>();
-        for (int left = in.getSize(most); left > 0; left--) {
+        for (int left = in.getSize(max); left > 0; left--) {
             items.add(item.get());
         }
         return items;

@@ -46,7 +46,7 @@ public record LogPosition(
         out.putByte(VERSION).putLong(term).putLong(commitIndex).putSize(voters.size(), MAX_VOTERS);
         voters.forEach(voter -> out.putString(voter, TEXT_BYTES));
         // nodes that know only level 2 read this, and nothing after it
-        out.putBoolean(formats.allows(FormatLevel.AMENDMENTS));
+        out.putBoolean(formats.allows(FormatLevel.LEVEL_2));
         out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).putBoolean(formats.addsPeer());
         capacity.ifPresent(room ->
                 out.putLong(room.memoryBytes()).putLong(room.diskBytes()).putBoolean(isElecting));
@@ -81,7 +81,7 @@ public record LogPosition(
     private static FormatSupport readFormats(WireReader in) {
         boolean allowsAmendments = !in.atEnd() && in.getBoolean();
         if (in.atEnd()) {
-            return FormatSupport.upTo(allowsAmendments ? FormatLevel.AMENDMENTS : FormatLevel.LEASES);
+            return FormatSupport.upTo(allowsAmendments ? FormatLevel.LEVEL_2 : FormatLevel.LEVEL_1);
         }
         int known = in.getSize(Integer.MAX_VALUE);
         int heldAt = in.getSize(Integer.MAX_VALUE);

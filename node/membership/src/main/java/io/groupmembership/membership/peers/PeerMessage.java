@@ -12,16 +12,16 @@ public sealed interface PeerMessage {
      *
      * @param missing the number of members of each group that miss their heartbeats but are not suspected yet
      */
-    record Report(Command.Beat beat, Map<GroupKey, Integer> missing) implements PeerMessage {}
+    record NodeReport(Command.Beat beat, Map<GroupKey, Integer> missing) implements PeerMessage {}
 
     /** To the leader: these members are gone. */
-    record Suspicions(List<Command.Target> targets) implements PeerMessage {}
+    record Suspicions(List<Command.Removal> targets) implements PeerMessage {}
 
     /** To the leader: what seats know about members that have three. Needs format level 6. */
     record SeatReports(List<SeatReport> reports) implements PeerMessage {}
 
     /** @param target has the epoch of the seat */
-    record SeatReport(int seat, SeatState state, Command.Target target) {}
+    record SeatReport(int seat, SeatState state, Command.Removal target) {}
 
     /** The order is part of the format. */
     enum SeatState {
@@ -34,12 +34,12 @@ public sealed interface PeerMessage {
     }
 
     /** To every other node: can you reach these members? */
-    record Questions(String asker, List<Question> questions) implements PeerMessage {}
+    record ProbeRequests(String requester, List<ProbeRequest> requests) implements PeerMessage {}
 
-    record Question(GroupKey group, String memberId, long incarnation, int assignmentEpoch) {}
+    record ProbeRequest(GroupKey group, String memberId, long incarnation, int assignmentEpoch) {}
 
     /** The answer to the asking node. */
-    record Findings(String by, List<Finding> findings) implements PeerMessage {}
+    record ProbeResults(String by, List<ProbeResult> results) implements PeerMessage {}
 
-    record Finding(long incarnation, int assignmentEpoch, boolean reached) {}
+    record ProbeResult(long incarnation, int assignmentEpoch, boolean reached) {}
 }

@@ -29,18 +29,18 @@ public final class ReadQuorum {
      *
      * @return the index that must be applied before the read, once it is known
      */
-    public OptionalLong heard(String peer, LogPosition position) {
+    public OptionalLong addAnswer(String peer, LogPosition position) {
         if (voters.contains(peer) && position.voters().equals(voters)) {
             answers.put(peer, position);
         }
         return answers.values().stream()
                 .filter(leader -> leader.commitIndex() != LogPosition.NOT_LEADING)
-                .filter(leader -> knowingNothingAfter(leader.term()) > voters.size() / 2)
+                .filter(leader -> countAnswersUpTo(leader.term()) > voters.size() / 2)
                 .mapToLong(LogPosition::commitIndex)
                 .max();
     }
 
-    private long knowingNothingAfter(long term) {
+    private long countAnswersUpTo(long term) {
         return answers.values().stream().filter(answer -> answer.term() <= term).count();
     }
 }

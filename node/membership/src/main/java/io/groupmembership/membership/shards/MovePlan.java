@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
  * <p>It first decides how many shards each taker gives or gets, and then which, so that neighbours move together.
  */
 final class MovePlan {
-    private static final int PARTS = 10;
+    private static final int REBALANCE_DIVISOR = 10;
 
     /** The fewest shards first, and among those the newest. */
     private static final Comparator<Load> EMPTIEST =
@@ -61,9 +61,9 @@ final class MovePlan {
         /** How many it holds now, also recalled ones. */
         private final int held;
 
-        private int gives;
-        private int gets;
-        private final List<Integer> gotten = new ArrayList<>();
+        private int toGive;
+        private int toReceive;
+        private final List<Integer> received = new ArrayList<>();
 
         Load(ShardSummary.Taker taker) {
             this.incarnation = taker.member().incarnation();
@@ -82,18 +82,18 @@ final class MovePlan {
         }
 
         boolean hasRoomNow() {
-            return held + gets < capacity;
+            return held + toReceive < capacity;
         }
 
-        void get() {
+        void receive() {
             shards++;
-            gets++;
+            toReceive++;
         }
 
         void give() {
             shards--;
             movable--;
-            gives++;
+            toGive++;
         }
     }
 
@@ -102,7 +102,7 @@ final class MovePlan {
     private final Map<Long, Load> loads = new LinkedHashMap<>();
 
     /** Shards that don't move for balance, because they could go to a taker that avoids them. */
-    private final Set<Integer> fixed = new HashSet<>();
+    private final Set<Integer> pinned = new HashSet<>();
 
     /**
      * @param takers those that can get shards
@@ -115,10 +115,10 @@ final class MovePlan {
                 .map(Load::new)
                 .filter(load -> !unavailable.contains(load.incarnation))
                 .forEach(load -> loads.put(load.incarnation, load));
-        loads.values().stream().filter(load -> !load.isSuspect).forEach(load -> fixed.addAll(load.avoided));
+        loads.values().stream().filter(load -> !load.isSuspect).forEach(load -> pinned.addAll(load.avoided));
     }
 
-    List<Command.Move> moves(Set<Long> spares) {
+    List<Command.ShardMove> moves(Set<Long> spares) {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
         List<Integer> unwanted = new ArrayList<>();
@@ -127,24 +127,24 @@ final class MovePlan {
         count(true, free, misplaced, unwanted);
         if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) + placeElsewhere(unwanted) == 0) {
             balance(spares);
-            handOut(given());
+            distribute(takeDonatedShards());
         }
         return loads.values().stream()
-                .filter(load -> !load.gotten.isEmpty())
-                .map(load -> new Command.Move(load.incarnation, List.copyOf(load.gotten)))
+                .filter(load -> !load.received.isEmpty())
+                .map(load -> new Command.ShardMove(load.incarnation, List.copyOf(load.received)))
                 .toList();
     }
 
     /** Collects the shards that count for no taker, or for one that avoids them. */
     private void count(boolean isRecalled, List<Integer> free, List<Integer> misplaced, List<Integer> unwanted) {
         for (int shard = 0; shard < map.summary().count(); shard++) {
-            if (isRecalled != (map.heir(shard) != 0)) {
+            if (isRecalled != (map.transferee(shard) != 0)) {
                 continue;
             }
-            Load load = loads.get(isRecalled ? map.heir(shard) : map.owner(shard));
+            Load load = loads.get(isRecalled ? map.transferee(shard) : map.owner(shard));
             if (load != null && load.hasRoom()) {
                 load.shards++;
-                load.movable += isRecalled || fixed.contains(shard) ? 0 : 1;
+                load.movable += isRecalled || pinned.contains(shard) ? 0 : 1;
                 if (load.avoided.contains(shard)) {
                     unwanted.add(shard);
                 }
@@ -160,13 +160,13 @@ final class MovePlan {
         loads.values().stream().filter(hasRoom).forEach(open::add);
         int placed = 0;
         for (; placed < shards.size() && !open.isEmpty(); placed++) {
-            Load heir = open.remove();
-            heir.get();
-            if (hasRoom.test(heir)) {
-                open.add(heir);
+            Load transferee = open.remove();
+            transferee.receive();
+            if (hasRoom.test(transferee)) {
+                open.add(transferee);
             }
         }
-        handOut(shards);
+        distribute(shards);
         return placed;
     }
 
@@ -178,13 +178,13 @@ final class MovePlan {
                 .forEach(open::add);
         int moved = 0;
         for (int shard : unwanted) {
-            Optional<Load> heir =
+            Optional<Load> transferee =
                     open.stream().filter(load -> !load.avoided.contains(shard)).findFirst();
-            if (heir.isPresent()) {
-                open.remove(heir.get());
-                heir.get().shards++;
-                heir.get().gotten.add(shard);
-                heir.filter(Load::hasRoom).ifPresent(open::add);
+            if (transferee.isPresent()) {
+                open.remove(transferee.get());
+                transferee.get().shards++;
+                transferee.get().received.add(shard);
+                transferee.filter(Load::hasRoom).ifPresent(open::add);
                 moved++;
             }
         }
@@ -192,12 +192,12 @@ final class MovePlan {
     }
 
     /** Gives each taker as many of these shards as it is to get. */
-    private void handOut(List<Integer> shards) {
+    private void distribute(List<Integer> shards) {
         int from = 0;
         for (Load load : loads.values()) {
-            load.gotten.addAll(shards.subList(from, from + load.gets));
-            from += load.gets;
-            load.gets = 0;
+            load.received.addAll(shards.subList(from, from + load.toReceive));
+            from += load.toReceive;
+            load.toReceive = 0;
         }
     }
 
@@ -205,45 +205,45 @@ final class MovePlan {
         List<Load> settled = loads.values().stream()
                 .filter(load -> !spares.contains(load.incarnation))
                 .toList();
-        NavigableSet<Load> heirs = new TreeSet<>(EMPTIEST);
-        NavigableSet<Load> givers = new TreeSet<>(EMPTIEST);
-        Consumer<Load> sortIn = load -> {
+        NavigableSet<Load> transferees = new TreeSet<>(EMPTIEST);
+        NavigableSet<Load> donors = new TreeSet<>(EMPTIEST);
+        Consumer<Load> classify = load -> {
             if (load.hasRoom() && !load.isSuspect) {
-                heirs.add(load);
+                transferees.add(load);
             }
             if (load.movable > 0) {
-                givers.add(load);
+                donors.add(load);
             }
         };
-        settled.forEach(sortIn);
+        settled.forEach(classify);
         // an unavailable owner may not release its shards for a long time
         long recalled = unavailable.isEmpty()
                 ? map.summary().recalled()
                 : IntStream.range(0, map.summary().count())
-                        .filter(shard -> map.heir(shard) != 0 && !unavailable.contains(map.owner(shard)))
+                        .filter(shard -> map.transferee(shard) != 0 && !unavailable.contains(map.owner(shard)))
                         .count();
-        int budget = Math.ceilDiv(map.summary().count(), PARTS) - (int) recalled;
+        int budget = Math.ceilDiv(map.summary().count(), REBALANCE_DIVISOR) - (int) recalled;
         while (budget-- > 0
-                && !heirs.isEmpty()
-                && !givers.isEmpty()
-                && givers.last().shards - heirs.first().shards > 1) {
-            Load heir = heirs.removeFirst();
-            Load giver = givers.removeLast();
-            givers.remove(heir);
-            heirs.remove(giver);
-            heir.get();
-            giver.give();
-            sortIn.accept(heir);
-            sortIn.accept(giver);
+                && !transferees.isEmpty()
+                && !donors.isEmpty()
+                && donors.last().shards - transferees.first().shards > 1) {
+            Load transferee = transferees.removeFirst();
+            Load donor = donors.removeLast();
+            donors.remove(transferee);
+            transferees.remove(donor);
+            transferee.receive();
+            donor.give();
+            classify.accept(transferee);
+            classify.accept(donor);
         }
     }
 
-    private List<Integer> given() {
+    private List<Integer> takeDonatedShards() {
         List<Integer> shards = new ArrayList<>();
         for (int shard = map.summary().count() - 1; shard >= 0; shard--) {
             Load owner = loads.get(map.owner(shard));
-            if (owner != null && owner.gives > 0 && map.heir(shard) == 0 && !fixed.contains(shard)) {
-                owner.gives--;
+            if (owner != null && owner.toGive > 0 && map.transferee(shard) == 0 && !pinned.contains(shard)) {
+                owner.toGive--;
                 shards.add(shard);
             }
         }

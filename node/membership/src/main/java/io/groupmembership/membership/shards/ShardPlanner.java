@@ -4,7 +4,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -21,29 +21,29 @@ import java.util.stream.LongStream;
  * it is therefore still empty when an old member goes, and inherits exactly its share. If all takers are that new, as in
  * a cold start, none is a spare.
  *
- * <p>A taker that {@link HeirCheck} finds unavailable keeps its shards, and gets no more.
+ * <p>A taker that {@link TransfereeCheck} finds unavailable keeps its shards, and gets no more.
  *
  * <p>If a plan is the same as the last one, that one had no effect. It is repeated only after a second, so that it
  * can't flood the log. Not thread-safe.
  */
 public class ShardPlanner {
     static final long SPARE_NANOS = 15_000_000_000L;
-    private static final long REPEAT_NANOS = 1_000_000_000;
+    private static final long RETRY_NANOS = 1_000_000_000;
 
-    private final HeirCheck heirs;
+    private final TransfereeCheck transferees;
 
     /** Since when each member can get shards, by incarnation. */
     private Map<Long, Long> sinceNanos = Map.of();
 
     private OptionalLong dueNanos = OptionalLong.empty();
-    private List<Command.Move> lastMoves = List.of();
+    private List<Command.ShardMove> lastMoves = List.of();
 
-    public ShardPlanner(HeirCheck heirs) {
-        this.heirs = heirs;
+    public ShardPlanner(TransfereeCheck transferees) {
+        this.transferees = transferees;
     }
 
     /** Call this after each change, and when it {@link #isDue}. Returns nothing if the group is at rest. */
-    public List<Command.Move> plan(ShardMap map, long nowNanos) {
+    public List<Command.ShardMove> plan(ShardMap map, long nowNanos) {
         List<ShardSummary.Taker> takers = map.summary().takers().stream()
                 .filter(taker -> taker.capacity() > 0)
                 .toList();
@@ -55,53 +55,53 @@ public class ShardPlanner {
                 .filter(taker -> nowNanos - taker.getValue() < SPARE_NANOS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        Function<Set<Long>, List<Command.Move>> planWithout = unavailable -> takers.isEmpty()
+        Function<Set<Long>, List<Command.ShardMove>> planWithout = unavailable -> takers.isEmpty()
                         || map.summary().count() != map.summary().nextCount()
                 ? List.of()
                 : new MovePlan(map, takers, unavailable).moves(spares.size() == takers.size() ? Set.of() : spares);
-        List<Command.Move> moves = planWithout.apply(Set.of());
+        List<Command.ShardMove> moves = planWithout.apply(Set.of());
         // the heir of a recalled shard may fail while the owner is stopping
         boolean isAtRest = moves.isEmpty() && map.summary().recalled() == 0;
         if (!isAtRest) {
             // this also probes heirs that are reported, because they may have recovered
-            boolean _ = areAvailable(
+            boolean _ = checkAll(
                     LongStream.concat(
-                            heirsOf(moves),
-                            IntStream.range(0, map.summary().count()).mapToLong(map::heir)),
+                            transfereesOf(moves),
+                            IntStream.range(0, map.summary().count()).mapToLong(map::transferee)),
                     takers,
                     nowNanos);
             Set<Long> unavailable = takers.stream()
                     .map(ShardSummary.Taker::member)
-                    .filter(member -> heirs.isKnownUnavailable(member, nowNanos))
+                    .filter(member -> transferees.isKnownUnavailable(member, nowNanos))
                     .map(Member::incarnation)
                     .collect(Collectors.toSet());
             moves = unavailable.isEmpty() ? moves : planWithout.apply(unavailable);
-            if (!areAvailable(heirsOf(moves), takers, nowNanos)) {
+            if (!checkAll(transfereesOf(moves), takers, nowNanos)) {
                 lastMoves = isDue(nowNanos) ? List.of() : lastMoves;
-                dueNanos = OptionalLong.of(nowNanos + REPEAT_NANOS);
+                dueNanos = OptionalLong.of(nowNanos + RETRY_NANOS);
                 return List.of();
             }
         }
-        heirs.planned(nowNanos);
+        transferees.onPlanned(nowNanos);
         if (!moves.isEmpty() && moves.equals(lastMoves) && !isDue(nowNanos)) {
             return List.of();
         }
         lastMoves = moves;
-        dueNanos = isAtRest && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + REPEAT_NANOS);
+        dueNanos = isAtRest && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + RETRY_NANOS);
         return moves;
     }
 
-    private static LongStream heirsOf(List<Command.Move> moves) {
-        return moves.stream().mapToLong(Command.Move::heir);
+    private static LongStream transfereesOf(List<Command.ShardMove> moves) {
+        return moves.stream().mapToLong(Command.ShardMove::transferee);
     }
 
     /** Checks all of these at once. */
-    private boolean areAvailable(LongStream incarnations, List<ShardSummary.Taker> takers, long nowNanos) {
+    private boolean checkAll(LongStream incarnations, List<ShardSummary.Taker> takers, long nowNanos) {
         Set<Long> wanted = incarnations.boxed().collect(Collectors.toSet());
         boolean all = true;
         for (ShardSummary.Taker taker : takers) {
             all &= !wanted.contains(taker.member().incarnation())
-                    || heirs.check(taker.member(), nowNanos) == HeirCheck.Verdict.AVAILABLE;
+                    || transferees.check(taker.member(), nowNanos) == TransfereeCheck.Verdict.AVAILABLE;
         }
         return all;
     }

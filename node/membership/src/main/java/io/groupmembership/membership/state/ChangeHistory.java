@@ -103,8 +103,8 @@ final class ChangeHistory {
     }
 
     /** The newest changes, in log order. */
-    List<ViewChange> latest(int most) {
-        return all.stream().skip(Math.max(0, all.size() - most)).toList();
+    List<ViewChange> latest(int max) {
+        return all.stream().skip(Math.max(0, all.size() - max)).toList();
     }
 
     /** Drops all changes up to a position. */

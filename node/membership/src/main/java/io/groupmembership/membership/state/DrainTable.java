@@ -26,15 +26,15 @@ record DrainTable(KvStore store) {
         return store.get(key(group, memberId)).isPresent();
     }
 
-    List<String> of(GroupKey group, int most) {
+    List<String> of(GroupKey group, int max) {
         String prefix = key(group, "");
-        return store.list(prefix, "", most).stream()
+        return store.list(prefix, "", max).stream()
                 .map(entry -> entry.getKey().substring(prefix.length()))
                 .toList();
     }
 
-    Optional<Result> lackOfRoom(GroupKey group, String memberId) {
-        return has(group, memberId) ? Optional.empty() : store.lackOfRoom(key(group, memberId), EMPTY);
+    Optional<Result> refusalIfFull(GroupKey group, String memberId) {
+        return has(group, memberId) ? Optional.empty() : store.refusalIfFull(key(group, memberId), EMPTY);
     }
 
     /** An application may undo drains when it starts. It names its incarnation, and must not undo one that is kept. */
@@ -53,7 +53,7 @@ record DrainTable(KvStore store) {
     }
 
     /** Returns whether the amendment keeps a drain, or undoes one that was kept. */
-    boolean follow(Command.Amend amend) {
+    boolean apply(Command.Amend amend) {
         String key = key(amend.group(), amend.memberId());
         if (amend.keepsDrain()) {
             store.write(key, EMPTY);

@@ -2,13 +2,13 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ import java.util.Optional;
  * the {@code FormatLevel} to its own, whatever its result, so such a command must be answered without the log.
  */
 final class DryRun extends MemberRules {
-    private static final Applying NO_ENTRY =
-            new Applying(new Entry("", 0, new Batch(0, 0, 0, List.of())), -1, EventSink.NONE);
+    private static final ApplyContext NO_ENTRY =
+            new ApplyContext(new LogEntry("", 0, new Batch(0, 0, 0, List.of())), -1, EventSink.NONE);
 
     private final Tables tables;
 
@@ -55,11 +55,11 @@ final class DryRun extends MemberRules {
             return Optional.of(new Result.Joins(Collections.nCopies(
                     join.joiners().size(), new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS))));
         }
-        NextView next = new NextView(tables, group.get(), NO_ENTRY);
+        ViewBuilder next = new ViewBuilder(tables, group.get(), NO_ENTRY);
         List<Result> results = new ArrayList<>();
         for (Command.Joiner joiner : join.joiners()) {
             Optional<Result> result = refusalToKeep(join.group(), joiner)
-                    .or(() -> joinWithoutChange(joiner, group.get().members().sameId(joiner.spec()), next));
+                    .or(() -> joinWithoutChange(joiner, group.get().members().findSameId(joiner.spec()), next));
             if (result.isEmpty() || (result.get() instanceof Result.Joined && changesEntry(join.group(), joiner))) {
                 return Optional.empty();
             }
@@ -79,10 +79,10 @@ final class DryRun extends MemberRules {
         if (group == null || member == null) {
             return Optional.of(new Result.Refused(Refusal.NOT_A_MEMBER, 0));
         }
-        if (!isMeant(member, amend.incarnation())) {
+        if (!matches(member, amend.incarnation())) {
             return Optional.of(new Result.Refused(Refusal.OTHER_INCARNATION, member.incarnation()));
         }
-        return amended(member, amend.amendments(), new NextView(tables, group, NO_ENTRY))
+        return applyAmendments(member, amend.amendments(), new ViewBuilder(tables, group, NO_ENTRY))
                         .equals(member)
                 ? Optional.of(new Result.Amended(member.incarnation(), group.view(), member.eligibility()))
                 : Optional.empty();
@@ -91,6 +91,6 @@ final class DryRun extends MemberRules {
     /** Does not advance the counter. */
     @Override
     long nextOrder() {
-        return tables.numbers().lastIncarnation() + 1;
+        return tables.sequence().lastIncarnation() + 1;
     }
 }

@@ -4,8 +4,8 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.state.MembershipState.Applying;
-import io.groupmembership.membership.state.NamespaceTable.Use;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
+import io.groupmembership.membership.state.NamespaceTable.Usage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,18 +19,18 @@ final class GroupState {
     private Optional<GroupPolicy> ownPolicy = Optional.empty();
     private @Nullable ShardState shards;
     private long heartbeatParts;
-    private Use counted = Use.NONE;
+    private Usage counted = Usage.NONE;
     private long view;
     private long changedAtMillis;
     private long changedAtIndex;
 
     /** The last known leader and its name, cached because unpacking it for each view is expensive. */
-    private @Nullable Member leading;
+    private @Nullable Member cachedLeader;
 
-    private @Nullable String leader;
+    private @Nullable String cachedLeaderId;
 
     /** The last known next in line, cached because each change asks for it, and the search may visit all members. */
-    private Optional<Member> next = Optional.empty();
+    private Optional<Member> cachedNextInLine = Optional.empty();
 
     /** @param view the number before this group's first view */
     GroupState(GroupKey key, long view, long changedAtMillis, long changedAtIndex) {
@@ -62,7 +62,7 @@ final class GroupState {
         return changedAtIndex;
     }
 
-    void advance(long atMillis, long atIndex) {
+    void advanceView(long atMillis, long atIndex) {
         view++;
         changedAtMillis = atMillis;
         changedAtIndex = atIndex;
@@ -100,12 +100,12 @@ final class GroupState {
     }
 
     /** Call this after a command has changed the shards, or who may get them. */
-    void settleShards(Applying applying, Numbers numbers) {
+    void publishShardChanges(ApplyContext context, EpochSequence sequence) {
         if (shards != null) {
-            Set<Long> changed = shards.settle(applying.entry().leaderMillis());
+            Set<Long> changed = shards.finishChanges(context.entry().leaderMillis());
             shards = shards.isBlank() ? null : shards;
-            applying.events().shardsChanged(key, changed);
-            applying.events().concerned(key, changed, numbers.of(applying.logIndex()));
+            context.events().onShardsChanged(key, changed);
+            context.events().onOwnStateChanged(key, changed, sequence.of(context.logIndex()));
         }
     }
 
@@ -114,7 +114,7 @@ final class GroupState {
         return shards == null ? 0 : Math.max(shards.count(), shards.nextCount());
     }
 
-    /** The heartbeats of its members with three seats, in the unit of {@link SeatLoad}. */
+    /** The heartbeats of its members with three seats, in the unit of {@link SeatHeartbeatBudget}. */
     long heartbeatParts() {
         return heartbeatParts;
     }
@@ -124,15 +124,15 @@ final class GroupState {
     }
 
     /** Call this after a change of the members, the policy or the number of shards. */
-    void countIn(NamespaceTable namespaces) {
-        Use before = counted;
-        counted = new Use(0, 1, isBlank() ? 0 : 1, members.size(), shardCount(), heartbeatParts);
+    void updateUsage(NamespaceTable namespaces) {
+        Usage before = counted;
+        counted = new Usage(0, 1, isBlank() ? 0 : 1, members.size(), shardCount(), heartbeatParts);
         namespaces.count(key.namespace(), before, counted);
     }
 
     /** Call this when the group is dropped. */
-    void countOut(NamespaceTable namespaces) {
-        namespaces.count(key.namespace(), counted, Use.NONE);
+    void releaseUsage(NamespaceTable namespaces) {
+        namespaces.count(key.namespace(), counted, Usage.NONE);
     }
 
     /** Whether only its view number would be lost if this group were dropped. */
@@ -140,20 +140,20 @@ final class GroupState {
         return members.size() == 0 && ownPolicy.isEmpty() && shards == null;
     }
 
-    List<Member> standbys(int most) {
+    List<Member> standbys(int max) {
         if (members.candidates() < 2) {
             return List.of();
         }
         TreeMap<Long, Member> line = new TreeMap<>();
         for (Member member : members.inOrder()) {
             // no order is smaller than its member's incarnation
-            if (line.size() > most && line.lastKey() < member.incarnation()) {
+            if (line.size() > max && line.lastKey() < member.incarnation()) {
                 break;
             }
             if (member.leadOrder() != LeadEligibility.NEVER) {
                 line.put(member.leadOrder(), member);
             }
-            if (line.size() > most + 1) {
+            if (line.size() > max + 1) {
                 line.pollLastEntry();
             }
         }
@@ -162,37 +162,39 @@ final class GroupState {
 
     /** Like the leader, it stays the same as long as it keeps its order, and does not move up. */
     long nextInLine() {
-        Optional<Member> found = next.flatMap(last ->
+        Optional<Member> found = cachedNextInLine
+                .flatMap(last ->
                         members.byIncarnation(last.incarnation()).filter(now -> now.leadOrder() == last.leadOrder()))
-                .filter(one -> one.incarnation() != leads().orElseThrow().incarnation())
+                .filter(one -> one.incarnation() != leader().orElseThrow().incarnation())
                 .or(() -> standbys(1).stream().findFirst());
-        next = found;
+        cachedNextInLine = found;
         return found.map(Member::incarnation).orElse(0L);
     }
 
     /** The memberId of the member that leads. */
-    Optional<String> leader() {
-        Optional<Member> leads = leads();
-        if (leads.isPresent() && leader == null) {
-            leader = leads.get().memberId();
+    Optional<String> leaderId() {
+        Optional<Member> leader = leader();
+        if (leader.isPresent() && cachedLeaderId == null) {
+            cachedLeaderId = leader.get().memberId();
         }
-        return Optional.ofNullable(leader);
+        return Optional.ofNullable(cachedLeaderId);
     }
 
     /**
      * The member with the smallest order. New orders are larger than all earlier ones, so the leader stays the same as
      * long as it keeps its order.
      */
-    Optional<Member> leads() {
-        if (leading != null) {
-            Optional<Member> still = members.byIncarnation(leading.incarnation());
-            if (still.isPresent() && still.get().leadOrder() == leading.leadOrder()) {
+    Optional<Member> leader() {
+        if (cachedLeader != null) {
+            Optional<Member> still = members.byIncarnation(cachedLeader.incarnation());
+            if (still.isPresent() && still.get().leadOrder() == cachedLeader.leadOrder()) {
                 return still;
             }
         }
-        leader = null;
-        Optional<Member> leads = members.candidates() > 0 ? LeadEligibility.leads(members.inOrder()) : Optional.empty();
-        leading = leads.orElse(null);
-        return leads;
+        cachedLeaderId = null;
+        Optional<Member> leader =
+                members.candidates() > 0 ? LeadEligibility.findLeader(members.inOrder()) : Optional.empty();
+        cachedLeader = leader.orElse(null);
+        return leader;
     }
 }

@@ -2,7 +2,7 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.protocol.Limits;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The groups by namespace and name, at most {@link Limits#GROUPS}, and how many members they have. */
 final class GroupTable {
     private final TreeMap<GroupKey, GroupState> groups = new TreeMap<>();
-    private final SeatLoad seatLoad = new SeatLoad();
+    private final SeatHeartbeatBudget seatLoad = new SeatHeartbeatBudget();
     private final TermTable terms = new TermTable();
     private final NamespaceTable namespaces;
     private long viewFloor;
@@ -52,7 +52,7 @@ final class GroupTable {
         return memberCount;
     }
 
-    SeatLoad seatLoad() {
+    SeatHeartbeatBudget seatLoad() {
         return seatLoad;
     }
 
@@ -86,26 +86,26 @@ final class GroupTable {
         groups.put(group.key(), group);
         memberCount += group.members().size();
         group.members().forEach(member -> seatLoad.add(group, member, group.policy()));
-        group.countIn(namespaces);
+        group.updateUsage(namespaces);
     }
 
     /** The group, or a new one that is not in the table yet; empty if the table is full and no group can be dropped. */
-    Optional<GroupState> getOrNew(GroupKey key, Applying applying) {
+    Optional<GroupState> getOrNew(GroupKey key, ApplyContext context) {
         GroupState group = groups.get(key);
         if (group != null) {
             return Optional.of(group);
         }
         if (groups.size() < Limits.GROUPS) {
-            return Optional.of(newGroup(key, viewFloor, applying));
+            return Optional.of(newGroup(key, viewFloor, context));
         }
-        return longestBlank().map(blank -> newGroup(key, Math.max(viewFloor, blank.view()), applying));
+        return oldestBlank().map(blank -> newGroup(key, Math.max(viewFloor, blank.view()), context));
     }
 
-    private static GroupState newGroup(GroupKey key, long view, Applying applying) {
-        return new GroupState(key, view, applying.entry().leaderMillis(), applying.logIndex());
+    private static GroupState newGroup(GroupKey key, long view, ApplyContext context) {
+        return new GroupState(key, view, context.entry().leaderMillis(), context.logIndex());
     }
 
-    private Optional<GroupState> longestBlank() {
+    private Optional<GroupState> oldestBlank() {
         return groups.values().stream()
                 .filter(GroupState::isBlank)
                 .min(Comparator.comparingLong(GroupState::changedAtIndex).thenComparing(GroupState::key));
@@ -114,22 +114,22 @@ final class GroupTable {
     /**
      * Adds a new group to the table. If the table is full, the group that has been blank for longest is dropped.
      */
-    void enter(GroupState group, Applying applying) {
+    void addIfAbsent(GroupState group, ApplyContext context) {
         if (groups.containsKey(group.key())) {
             return;
         }
         if (groups.size() >= Limits.GROUPS) {
-            drop(longestBlank().orElseThrow(), applying);
+            drop(oldestBlank().orElseThrow(), context);
         }
         groups.put(group.key(), group);
     }
 
     /** Drops a group without members. The view floor ensures that its view numbers are not reused. */
-    void drop(GroupState group, Applying applying) {
+    void drop(GroupState group, ApplyContext context) {
         raiseViewFloor(group.view());
         groups.remove(group.key());
-        group.countOut(namespaces);
+        group.releaseUsage(namespaces);
         terms.forget(group.key());
-        applying.events().groupForgotten(group.key());
+        context.events().onGroupDropped(group.key());
     }
 }

@@ -4,11 +4,11 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 
 /**
  * Members without an agent that rejoin when they answer again, because nobody else would notice their removal. {@link
- * KeptTable} stores them. This class tells who is waited for, and has the commands of the levels below {@link
- * FormatLevel#KEEPING}.
+ * KeptMemberTable} stores them. This class tells who is waited for, and has the commands of the levels below {@link
+ * FormatLevel#LEVEL_4}.
  */
 public final class KeptMembers {
     /** No member has this incarnation, so a joiner that names it replaces nobody. */
@@ -28,30 +28,31 @@ public final class KeptMembers {
      * @param version the version of its entry
      * @param heldBack present if it was drained or not ready when it was removed
      */
-    public record Kept(String key, long version, GroupKey group, MemberSpec spec, Optional<LeadEligibility> heldBack) {}
+    public record KeptMember(
+            String key, long version, GroupKey group, MemberSpec spec, Optional<LeadEligibility> heldBack) {}
 
     /** The state of a kept member. */
     public enum Status {
-        IN,
+        PRESENT,
         /** Removed as crashed, or by a restore or a recovery: it rejoins when it answers. */
-        OUT,
+        AWAITED,
         /** It has left, or another member has its name: it is no longer kept. */
-        OVER
+        ENDED
     }
 
     private KeptMembers() {}
 
     /** Keeps a member that has joined, at any format level. */
     public static Command keep(GroupKey group, MemberSpec spec) {
-        return new Command.KvPut(KeptTable.key(group, spec.memberId()), spec.packed(), new KvCondition.Always());
+        return new Command.KvPut(KeptMemberTable.key(group, spec.memberId()), spec.packed(), new KvCondition.Always());
     }
 
     public static Command forget(GroupKey group, String memberId) {
-        return new Command.KvDelete(KeptTable.key(group, memberId), new KvCondition.Always());
+        return new Command.KvDelete(KeptMemberTable.key(group, memberId), new KvCondition.Always());
     }
 
     /** Deletes this entry, but not that of a later join. */
-    public static Command forget(Kept kept) {
+    public static Command forget(KeptMember kept) {
         return new Command.KvDelete(kept.key(), new KvCondition.VersionIs(kept.version()));
     }
 
@@ -60,18 +61,18 @@ public final class KeptMembers {
      * because no caller has asked for it. The older form too needs a free name, but can't check that the member is
      * still kept.
      */
-    public static Optional<Command> rejoin(MembershipState state, Kept probed) {
+    public static Optional<Command> rejoin(MembershipState state, KeptMember probed) {
         return state.tables()
                 .kept()
                 .find(probed.group(), probed.spec())
-                .filter(kept -> standing(state, kept) == Status.OUT)
-                .map(kept -> state.level().includes(FormatLevel.KEEPING)
+                .filter(kept -> status(state, kept) == Status.AWAITED)
+                .map(kept -> state.level().includes(FormatLevel.LEVEL_4)
                         ? new Command.Rejoin(kept.group(), kept.spec())
                         : new Command.Join(kept.group(), List.of(new Command.Joiner(kept.spec(), NOBODY))));
     }
 
     public static boolean isKept(MembershipState state, GroupKey group, String memberId) {
-        return state.kv(KeptTable.key(group, memberId)).isPresent();
+        return state.kv(KeptMemberTable.key(group, memberId)).isPresent();
     }
 
     /**
@@ -79,35 +80,35 @@ public final class KeptMembers {
      *
      * @param after the last key to skip; empty to start at the beginning
      */
-    public static List<Kept> list(MembershipState state, String after, int most) {
-        return state.tables().kept().list(after, most);
+    public static List<KeptMember> list(MembershipState state, String after, int max) {
+        return state.tables().kept().list(after, max);
     }
 
-    public static Status standing(MembershipState state, Kept kept) {
-        return standing(state.tables(), kept);
+    public static Status status(MembershipState state, KeptMember kept) {
+        return status(state.tables(), kept);
     }
 
-    static Status standing(Tables tables, Kept kept) {
+    static Status status(Tables tables, KeptMember kept) {
         String memberId = kept.spec().memberId();
-        Optional<Member> living = tables.groups()
+        Optional<Member> current = tables.groups()
                 .find(kept.group())
                 .flatMap(group -> group.members().find(memberId));
-        if (living.isPresent()) {
-            return living.get().spec().isSamePlace(kept.spec()) ? Status.IN : Status.OVER;
+        if (current.isPresent()) {
+            return current.get().spec().equalsIgnoringMetadata(kept.spec()) ? Status.PRESENT : Status.ENDED;
         }
         return tables.removals()
                         .find(kept.group(), memberId)
                         .filter(removal -> !rejoinsAfter(removal.reason(), removal.evidence()))
                         .isPresent()
-                ? Status.OVER
-                : Status.OUT;
+                ? Status.ENDED
+                : Status.AWAITED;
     }
 
     /** Whether nobody asked for this removal. */
     static boolean rejoinsAfter(LeaveReason reason, Evidence evidence) {
         return reason == LeaveReason.CRASHED
                 || (reason == LeaveReason.EVICTED
-                        && (evidence.equals(Restoration.RESTORED)
+                        && (evidence.equals(BackupRestore.RESTORED)
                                 || evidence.equals(RecoveryRule.UNPROVEN)
                                 || evidence.equals(RecoveryRule.LEASE_OVER)));
     }

@@ -1,8 +1,8 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.KeyChange;
-import io.groupmembership.membership.KeyPosition;
-import io.groupmembership.membership.KvEntry;
+import io.groupmembership.membership.kv.KeyChange;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.kv.KvEntry;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;

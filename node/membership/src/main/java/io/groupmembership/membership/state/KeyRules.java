@@ -3,7 +3,7 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.Optional;
 
@@ -22,7 +22,7 @@ class KeyRules {
         this.tables = tables;
     }
 
-    Result write(Command.KvWrite write, Applying applying) {
+    Result write(Command.KvWrite write, ApplyContext context) {
         Result result = switch (write) {
             case Command.KvPut put -> tables.store().put(put);
             case Command.KvDelete delete -> tables.store().delete(delete);
@@ -30,15 +30,15 @@ class KeyRules {
         if (!(result instanceof Result.Refused)) {
             tables.keyHistory()
                     .add(
-                            tables.numbers().of(applying.logIndex()),
+                            tables.sequence().of(context.logIndex()),
                             write.key(),
                             tables.store().get(write.key()));
         }
         return result;
     }
 
-    Result writeIfLeader(Command.IfLeader command, Applying applying) {
-        return refusalOf(command).orElseGet(() -> write(command.write(), applying));
+    Result writeIfLeader(Command.IfLeader command, ApplyContext context) {
+        return refusalOf(command).orElseGet(() -> write(command.write(), context));
     }
 
     /** The token is checked first: a former leader must stop, and not try again with another version. */
@@ -48,8 +48,8 @@ class KeyRules {
                 : Optional.of(NOT_LEADER);
     }
 
-    Result writeIfOwner(Command.IfOwner command, Applying applying) {
-        return refusalOf(command).orElseGet(() -> write(command.write(), applying));
+    Result writeIfOwner(Command.IfOwner command, ApplyContext context) {
+        return refusalOf(command).orElseGet(() -> write(command.write(), context));
     }
 
     /** The owner of a recalled shard may write until it releases it. */
@@ -57,7 +57,7 @@ class KeyRules {
         boolean owns = tables.groups()
                 .find(command.group())
                 .map(GroupState::shards)
-                .filter(shards -> shards.isPresent(command.grant()))
+                .filter(shards -> shards.isCurrent(command.grant()))
                 .isPresent();
         return owns
                 ? tables.store().refusalOf(command.write())
@@ -67,7 +67,7 @@ class KeyRules {
     boolean leads(GroupKey group, long token) {
         return tables.groups()
                 .find(group)
-                .flatMap(GroupState::leads)
+                .flatMap(GroupState::leader)
                 .filter(leader -> leader.leadOrder() == token)
                 .isPresent();
     }

@@ -1,9 +1,9 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.state.NamespaceTable.Use;
+import io.groupmembership.membership.kv.KvEntry;
+import io.groupmembership.membership.state.NamespaceTable.Usage;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
 import java.util.List;
@@ -41,13 +41,13 @@ final class KvStore {
             return Optional.of(new Result.Refused(Result.Refusal.CONDITION_FAILED, version));
         }
         if (write instanceof Command.KvPut put) {
-            return lackOfRoom(put.key(), put.value());
+            return refusalIfFull(put.key(), put.value());
         }
         return before == null ? Optional.of(new Result.Refused(Result.Refusal.KEY_NOT_FOUND, 0)) : Optional.empty();
     }
 
     /** The refusal by the limit of the key's namespace, or by that of the store. */
-    Optional<Result> lackOfRoom(String key, byte[] value) {
+    Optional<Result> refusalIfFull(String key, byte[] value) {
         long more = growth(key, entries.get(key), value);
         return namespaceOf(key)
                 .flatMap(namespace -> namespaces.refusalOf(namespace, NamespaceLimit.KEY_BYTES, more))
@@ -63,7 +63,7 @@ final class KvStore {
     }
 
     boolean hasRoom(String key, byte[] value) {
-        return lackOfRoom(key, value).isEmpty();
+        return refusalIfFull(key, value).isEmpty();
     }
 
     /** Writes a value, even if the store is full. */
@@ -88,11 +88,11 @@ final class KvStore {
         return Optional.ofNullable(entries.get(key));
     }
 
-    List<Map.Entry<String, KvEntry>> list(String prefix, String after, int most) {
+    List<Map.Entry<String, KvEntry>> list(String prefix, String after, int max) {
         boolean begun = after.compareTo(prefix) >= 0;
         return entries.tailMap(begun ? after : prefix, !begun).entrySet().stream()
                 .takeWhile(entry -> entry.getKey().startsWith(prefix))
-                .limit(most)
+                .limit(max)
                 .map(entry -> Map.entry(entry.getKey(), entry.getValue()))
                 .toList();
     }
@@ -122,7 +122,7 @@ final class KvStore {
     }
 
     /** The number of keys that clients have written. */
-    int keysOfClients() {
+    int clientKeyCount() {
         return entries.size() - internalKeys;
     }
 
@@ -132,12 +132,13 @@ final class KvStore {
 
     private void count(String key, long more) {
         bytes += more;
-        namespaceOf(key).ifPresent(namespace -> namespaces.count(namespace, Use.NONE, Use.ofKeys(more)));
+        namespaceOf(key).ifPresent(namespace -> namespaces.count(namespace, Usage.NONE, Usage.ofKeys(more)));
     }
 
     /** The record of a kept member or drain belongs to its namespace. Other records of the nodes belong to none. */
     static Optional<String> namespaceOf(String key) {
-        int start = key.startsWith(KeptTable.PREFIX) || key.startsWith(DrainTable.PREFIX) ? key.indexOf('/') + 1 : 0;
+        int start =
+                key.startsWith(KeptMemberTable.PREFIX) || key.startsWith(DrainTable.PREFIX) ? key.indexOf('/') + 1 : 0;
         int end = key.indexOf('/', start);
         return end <= start || (start == 0 && isInternal(key))
                 ? Optional.empty()

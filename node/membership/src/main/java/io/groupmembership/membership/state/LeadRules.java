@@ -1,12 +1,12 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Happening;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,80 +26,80 @@ class LeadRules {
         this.tables = tables;
     }
 
-    Result move(Command.MoveLead move, Applying applying) {
+    Result move(Command.MoveLead move, ApplyContext context) {
         return resultIfUnchanged(move).orElseGet(() -> {
             GroupState group = tables.groups().find(move.group()).orElseThrow();
-            Member leader = group.leads().orElseThrow();
-            Member heir = group.members().find(move.memberId()).orElseThrow();
-            NextView next = new NextView(tables, group, applying);
-            if (heir.equals(leader)) {
+            Member leader = group.leader().orElseThrow();
+            Member transferee = group.members().find(move.memberId()).orElseThrow();
+            ViewBuilder next = new ViewBuilder(tables, group, context);
+            if (transferee.equals(leader)) {
                 // an agent that has heard of the request hands over all the same
                 next.amend(leader.leading(leader.eligibility().yielding(false)));
             } else {
-                makeNext(heir, ahead(group, heir), next);
+                makeNext(transferee, ahead(group, transferee), next);
                 if (move.now()) {
-                    askToYield(leader, next);
+                    requestYield(leader, next);
                 }
             }
             next.install();
-            return done(group, heir);
+            return done(group, transferee);
         });
     }
 
-    void makeNext(Member heir, List<Member> ahead, NextView next) {
-        ahead.forEach(standby -> next.amend(sentBack(standby), Happening.PASSED_OVER));
+    void makeNext(Member transferee, List<Member> ahead, ViewBuilder next) {
+        ahead.forEach(standby -> next.amend(sendToBack(standby), MemberChangeType.PASSED_OVER));
     }
 
-    void askToYield(Member leader, NextView next) {
+    void requestYield(Member leader, ViewBuilder next) {
         if (!leader.hasLease()) {
-            next.amend(sentBack(leader), Happening.HANDED_OVER);
+            next.amend(sendToBack(leader), MemberChangeType.HANDED_OVER);
         } else if (!leader.eligibility().yields()) {
-            next.amend(leader.leading(leader.eligibility().yielding(true)), Happening.ASKED_TO_YIELD);
+            next.amend(leader.leading(leader.eligibility().yielding(true)), MemberChangeType.ASKED_TO_YIELD);
         }
     }
 
     /** An agent asks for its new order itself, because the oldest ones would go on with their incarnation as token. */
-    final Member sentBack(Member member) {
+    final Member sendToBack(Member member) {
         long order = member.spec().hasAgent()
                 ? LeadEligibility.NEVER
-                : tables.numbers().nextIncarnation();
-        return member.leading(member.eligibility().inOrder(order));
+                : tables.sequence().nextIncarnation();
+        return member.leading(member.eligibility().withOrder(order));
     }
 
     /** The result of a command that is refused or has no effect. */
     final Optional<Result> resultIfUnchanged(Command.MoveLead move) {
         GroupState group = tables.groups().get(move.group());
-        Member heir =
+        Member transferee =
                 group == null ? null : group.members().find(move.memberId()).orElse(null);
-        if (group == null || heir == null) {
+        if (group == null || transferee == null) {
             return refused(Refusal.NOT_A_MEMBER, 0);
         }
-        if (heir.incarnation() != move.incarnation()) {
-            return refused(Refusal.OTHER_INCARNATION, heir.incarnation());
+        if (transferee.incarnation() != move.incarnation()) {
+            return refused(Refusal.OTHER_INCARNATION, transferee.incarnation());
         }
-        if (!heir.isCandidate() || heir.isHeldBack()) {
-            return refused(whyCannotLead(heir), 0);
+        if (!transferee.isCandidate() || transferee.isHeldBack()) {
+            return refused(refusalReason(transferee), 0);
         }
-        Member leader = group.leads().orElseThrow();
+        Member leader = group.leader().orElseThrow();
         if (leader.leadOrder() != move.token()) {
             return refused(Refusal.NOT_LEADER, 0);
         }
-        int ahead = ahead(group, heir).size();
+        int ahead = ahead(group, transferee).size();
         if (ahead > Command.MoveLead.MAX_PASSED) {
             return refused(Refusal.TOO_MANY_AHEAD, Command.MoveLead.MAX_PASSED);
         }
         boolean yields = leader.eligibility().yields();
         boolean changes;
         if (move.now()) {
-            changes = heir.equals(leader) ? yields : ahead > 0 || !yields;
+            changes = transferee.equals(leader) ? yields : ahead > 0 || !yields;
         } else {
             // while the leader yields, the line is as somebody has asked for
             changes = ahead > 0 && !yields;
         }
-        return changes ? Optional.empty() : Optional.of(done(group, heir));
+        return changes ? Optional.empty() : Optional.of(done(group, transferee));
     }
 
-    private static Refusal whyCannotLead(Member member) {
+    private static Refusal refusalReason(Member member) {
         if (member.revocation() != null) {
             return Refusal.REVOKED;
         }
@@ -110,15 +110,15 @@ class LeadRules {
     }
 
     /** The standbys that would lead before the heir; at most one more than the limit. */
-    private static List<Member> ahead(GroupState group, Member heir) {
-        long token = group.leads().orElseThrow().leadOrder();
+    private static List<Member> ahead(GroupState group, Member transferee) {
+        long token = group.leader().orElseThrow().leadOrder();
         List<Member> ahead = new ArrayList<>();
         for (Member member : group.members().inOrder()) {
             // no order is smaller than its member's incarnation
-            if (member.incarnation() >= heir.leadOrder() || ahead.size() > Command.MoveLead.MAX_PASSED) {
+            if (member.incarnation() >= transferee.leadOrder() || ahead.size() > Command.MoveLead.MAX_PASSED) {
                 break;
             }
-            if (member.leadOrder() > token && member.leadOrder() < heir.leadOrder()) {
+            if (member.leadOrder() > token && member.leadOrder() < transferee.leadOrder()) {
                 ahead.add(member);
             }
         }
@@ -129,7 +129,7 @@ class LeadRules {
         return Optional.of(new Result.Refused(reason, number));
     }
 
-    private static Result done(GroupState group, Member heir) {
-        return new Result.Amended(heir.incarnation(), group.view(), heir.eligibility());
+    private static Result done(GroupState group, Member transferee) {
+        return new Result.Amended(transferee.incarnation(), group.view(), transferee.eligibility());
     }
 }

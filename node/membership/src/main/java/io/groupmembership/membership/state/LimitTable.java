@@ -1,7 +1,7 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.LimitSetting;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -28,7 +28,7 @@ final class LimitTable {
         Long own = limits.getOrDefault(namespace, Map.of()).get(limit);
         Long max = own != null
                 ? own
-                : limits.getOrDefault(LimitSetting.DEFAULTS, Map.of()).get(limit);
+                : limits.getOrDefault(NamespaceLimitSetting.DEFAULTS, Map.of()).get(limit);
         return max == null ? OptionalLong.empty() : OptionalLong.of(max);
     }
 
@@ -37,11 +37,11 @@ final class LimitTable {
     }
 
     /** All limits, by namespace and kind. */
-    List<LimitSetting> settings() {
-        List<LimitSetting> settings = new ArrayList<>();
+    List<NamespaceLimitSetting> settings() {
+        List<NamespaceLimitSetting> settings = new ArrayList<>();
         new TreeMap<>(limits)
                 .forEach((namespace, own) ->
-                        own.forEach((limit, max) -> settings.add(new LimitSetting(namespace, limit, max))));
+                        own.forEach((limit, max) -> settings.add(new NamespaceLimitSetting(namespace, limit, max))));
         return settings;
     }
 
@@ -55,27 +55,28 @@ final class LimitTable {
     /** Skips the checks, for limits that a snapshot or a backup has. */
     void set(Command.PutLimits put) {
         limits = after(put);
-        managed = put.whole() && !limits.isEmpty();
+        managed = put.replacesAll() && !limits.isEmpty();
     }
 
     Optional<Result> resultIfUnchanged(Command.PutLimits put) {
-        if (managed && !put.whole()) {
+        if (managed && !put.replacesAll()) {
             return Optional.of(new Result.Refused(Refusal.LIMITS_MANAGED, 0));
         }
         Map<String, Map<NamespaceLimit, Long>> after = after(put);
-        if (after.size() - (after.containsKey(LimitSetting.DEFAULTS) ? 1 : 0) > NamespaceLimit.MAX_NAMESPACES) {
+        if (after.size() - (after.containsKey(NamespaceLimitSetting.DEFAULTS) ? 1 : 0)
+                > NamespaceLimit.MAX_NAMESPACES) {
             return Optional.of(new Result.Refused(Refusal.TOO_MANY_LIMITS, NamespaceLimit.MAX_NAMESPACES));
         }
-        return after.equals(limits) && (managed == put.whole() || after.isEmpty())
+        return after.equals(limits) && (managed == put.replacesAll() || after.isEmpty())
                 ? Optional.of(new Result.Done())
                 : Optional.empty();
     }
 
     private Map<String, Map<NamespaceLimit, Long>> after(Command.PutLimits put) {
         Map<String, Map<NamespaceLimit, Long>> after = new HashMap<>();
-        List<LimitSetting> settings = put.whole() ? new ArrayList<>() : settings();
+        List<NamespaceLimitSetting> settings = put.replacesAll() ? new ArrayList<>() : settings();
         settings.addAll(put.settings());
-        for (LimitSetting setting : settings) {
+        for (NamespaceLimitSetting setting : settings) {
             after.computeIfAbsent(setting.namespace(), _ -> new EnumMap<>(NamespaceLimit.class))
                     .compute(setting.limit(), (_, _) -> setting.max() < 0 ? null : setting.max());
         }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The encoding of nodes, and of groups with their members, in a {@link Snapshot}. */
+/** The encoding of nodes, and of groups with their members, in a {@link SnapshotCodec}. */
 public final class MemberCodec {
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;
@@ -47,14 +47,14 @@ public final class MemberCodec {
                     in.getBoolean(),
                     in.getSize(ANY_COUNT),
                     0,
-                    version >= Snapshot.WITH_LEASES ? in.getLong() : 0,
-                    version >= Snapshot.WITH_LEASES ? in.getLong() : -1));
+                    version >= SnapshotCodec.WITH_LEASES ? in.getLong() : 0,
+                    version >= SnapshotCodec.WITH_LEASES ? in.getLong() : -1));
         }
         return nodes;
     }
 
     static void writeGroups(WireWriter out, MembershipState state) {
-        boolean withSeats = state.level().includes(FormatLevel.SEATS);
+        boolean withSeats = state.level().includes(FormatLevel.LEVEL_6);
         out.putSize(state.groupCount());
         for (GroupState group : state.groupStates()) {
             EntryCodec.write(out, group.key());
@@ -63,33 +63,33 @@ public final class MemberCodec {
             group.ownPolicy().ifPresent(policy -> EntryCodec.write(out, policy, withSeats));
             out.putSize(group.members().size());
             group.members().forEach(member -> {
-                writeLiving(out, member, state.writesLeading());
+                writeCurrentMember(out, member, state.writesEligibility());
                 if (withSeats) {
                     out.putBoolean(member.hasSeats());
                     member.seats().forEach(seat -> out.putSize(seat.slot() + 1).putSize(seat.epoch()));
                 }
             });
-            if (state.level().includes(FormatLevel.SHARDS)) {
+            if (state.level().includes(FormatLevel.LEVEL_7)) {
                 out.putBoolean(group.shards() != null);
                 Optional.ofNullable(group.shards())
-                        .ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.SEAT_MOVES)));
+                        .ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.LEVEL_8)));
             }
         }
     }
 
     static GroupState readGroup(WireReader in, int slots, int version) {
         GroupState group = new GroupState(EntryCodec.readGroup(in), in.getLong(), in.getLong(), in.getLong());
-        boolean withSeats = version >= Snapshot.WITH_SEATS;
+        boolean withSeats = version >= SnapshotCodec.WITH_SEATS;
         group.setOwnPolicy(in.getBoolean() ? Optional.of(EntryCodec.readPolicy(in, withSeats)) : Optional.empty());
         for (int left = in.getSize(ANY_COUNT); left > 0; left--) {
             Member member = readMember(in, slots, version);
-            member = version >= Snapshot.WITH_LEASES
+            member = version >= SnapshotCodec.WITH_LEASES
                     ? readLease(in, member)
                     : member.withLeaseOf(group.policy().leaseMillis());
-            group.members().add(withSeats && in.getBoolean() ? member.seated(readSeats(in, slots)) : member);
+            group.members().add(withSeats && in.getBoolean() ? member.withSeats(readSeats(in, slots)) : member);
         }
-        if (version >= Snapshot.WITH_SHARDS && in.getBoolean()) {
-            group.setShards(ShardState.read(in, version >= Snapshot.WITH_LIMITS));
+        if (version >= SnapshotCodec.WITH_SHARDS && in.getBoolean()) {
+            group.setShards(ShardState.read(in, version >= SnapshotCodec.WITH_LIMITS));
         }
         return group;
     }
@@ -100,13 +100,13 @@ public final class MemberCodec {
                 .toList();
     }
 
-    static void write(WireWriter out, Member member, boolean withLeading) {
-        writeAssignment(out, member, withLeading);
+    static void write(WireWriter out, Member member, boolean withEligibility) {
+        writeAssignment(out, member, withEligibility);
         out.putBytes(member.spec().packed());
     }
 
-    private static void writeLiving(WireWriter out, Member member, boolean withLeading) {
-        write(out, member, withLeading);
+    private static void writeCurrentMember(WireWriter out, Member member, boolean withEligibility) {
+        write(out, member, withEligibility);
         out.putSize(member.longestLeaseMillis()).putSize(member.unheardMoves());
         Revocation revocation = member.revocation();
         out.putBoolean(revocation != null);
@@ -140,33 +140,33 @@ public final class MemberCodec {
     }
 
     /** The slot is written plus one, so that 0 stands for no node. */
-    static void writeAssignment(WireWriter out, Member member, boolean withLeading) {
+    static void writeAssignment(WireWriter out, Member member, boolean withEligibility) {
         out.putLong(member.incarnation()).putSize(member.assignmentEpoch()).putSize(member.monitorSlot() + 1);
-        if (withLeading) {
+        if (withEligibility) {
             out.putBoolean(member.leading() != null);
             if (member.leading() != null) {
-                ResultCodec.writeLeading(out, member.leading());
+                ResultCodec.writeEligibility(out, member.leading());
             }
         }
     }
 
     /** The fields of a member other than its spec. */
-    record Assigned(
+    record Assignment(
             long incarnation,
             int assignmentEpoch,
             int slot,
-            @Nullable LeadEligibility leading) {
+            @Nullable LeadEligibility eligibility) {
         Member of(MemberSpec spec) {
-            return new Member(spec, incarnation, assignmentEpoch, slot, leading);
+            return new Member(spec, incarnation, assignmentEpoch, slot, eligibility);
         }
     }
 
-    static Assigned readAssignment(WireReader in, int slots, int version) {
-        return new Assigned(
+    static Assignment readAssignment(WireReader in, int slots, int version) {
+        return new Assignment(
                 in.getLong(),
                 in.getSize(ANY_COUNT),
                 in.getSize(slots) - 1,
-                version >= Snapshot.WITH_AMENDMENTS && in.getBoolean() ? ResultCodec.readLeading(in) : null);
+                version >= SnapshotCodec.WITH_AMENDMENTS && in.getBoolean() ? ResultCodec.readEligibility(in) : null);
     }
 
     static Member readMember(WireReader in, int slots, int version) {

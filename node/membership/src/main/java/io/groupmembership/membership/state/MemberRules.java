@@ -13,7 +13,7 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -38,13 +38,13 @@ class MemberRules {
         this.tables = tables;
     }
 
-    Result join(Command.Join join, Applying applying) {
-        Optional<GroupState> group = tables.groups().getOrNew(join.group(), applying);
+    Result join(Command.Join join, ApplyContext context) {
+        Optional<GroupState> group = tables.groups().getOrNew(join.group(), context);
         if (group.isEmpty()) {
             Result full = new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS);
             return new Result.Joins(join.joiners().stream().map(joiner -> full).toList());
         }
-        NextView next = new NextView(tables, group.get(), applying);
+        ViewBuilder next = new ViewBuilder(tables, group.get(), context);
         List<Result> results = new ArrayList<>(join.joiners().size());
         for (Joiner joiner : join.joiners()) {
             results.add(joiner.keep() ? joinKept(joiner, join.joiners().size() == 1, next) : joinOne(joiner, next));
@@ -54,18 +54,18 @@ class MemberRules {
     }
 
     /** Joins a member and keeps it, or does neither. */
-    private Result joinKept(Joiner joiner, boolean alone, NextView next) {
+    private Result joinKept(Joiner joiner, boolean alone, ViewBuilder next) {
         GroupState group = next.group();
         MemberSpec spec = joiner.spec();
         Optional<Result> refusal = refusalToKeep(group.key(), joiner);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Member current = group.members().sameId(spec);
+        Member current = group.members().findSameId(spec);
         Result result;
         if (alone && current != null && changesOnlyMetadata(joiner, current)) {
-            next.amend(current.as(spec));
-            result = joined(false, current, group, next.number());
+            next.amend(current.withSpec(spec));
+            result = joinedResult(false, current, group, next.number());
         } else {
             result = joinOne(joiner, next);
         }
@@ -76,44 +76,44 @@ class MemberRules {
     }
 
     final Optional<Result> refusalToKeep(GroupKey group, Joiner joiner) {
-        return joiner.keep() ? tables.kept().lackOfRoom(group, joiner.spec()) : Optional.empty();
+        return joiner.keep() ? tables.kept().refusalIfFull(group, joiner.spec()) : Optional.empty();
     }
 
     private static boolean changesOnlyMetadata(Joiner joiner, Member current) {
         return joiner.replaces().isEmpty()
-                && current.spec().isSamePlace(joiner.spec())
+                && current.spec().equalsIgnoringMetadata(joiner.spec())
                 && !current.spec().equals(joiner.spec());
     }
 
     /** The result has the form of a join's, like that of the older command. */
-    Result rejoin(Command.Rejoin rejoin, Applying applying) {
+    Result rejoin(Command.Rejoin rejoin, ApplyContext context) {
         return new Result.Joins(List.of(tables.kept()
                 .find(rejoin.group(), rejoin.probed())
                 .filter(this::isAwaited)
-                .map(kept -> admit(kept, applying))
+                .map(kept -> admit(kept, context))
                 .orElse(new Result.Refused(Refusal.NOT_KEPT, 0))));
     }
 
-    private boolean isAwaited(KeptMembers.Kept kept) {
-        return KeptMembers.standing(tables, kept) == KeptMembers.Status.OUT;
+    private boolean isAwaited(KeptMembers.KeptMember kept) {
+        return KeptMembers.status(tables, kept) == KeptMembers.Status.AWAITED;
     }
 
-    private Result admit(KeptMembers.Kept kept, Applying applying) {
-        Optional<GroupState> group = tables.groups().getOrNew(kept.group(), applying);
+    private Result admit(KeptMembers.KeptMember kept, ApplyContext context) {
+        Optional<GroupState> group = tables.groups().getOrNew(kept.group(), context);
         if (group.isEmpty()) {
             return new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS);
         }
-        NextView next = new NextView(tables, group.get(), applying);
+        ViewBuilder next = new ViewBuilder(tables, group.get(), context);
         Result result = joinWithoutChange(new Joiner(kept.spec(), OptionalLong.empty()), null, next)
-                .orElseGet(() ->
-                        joined(true, next.add(kept.spec(), kept.heldBack().orElse(null)), group.get(), next.number()));
+                .orElseGet(() -> joinedResult(
+                        true, next.add(kept.spec(), kept.heldBack().orElse(null)), group.get(), next.number()));
         next.install();
         return result;
     }
 
-    private Result joinOne(Joiner joiner, NextView next) {
+    private Result joinOne(Joiner joiner, ViewBuilder next) {
         MemberSpec spec = joiner.spec();
-        Member current = next.group().members().sameId(spec);
+        Member current = next.group().members().findSameId(spec);
         Optional<Result> unchanged = joinWithoutChange(joiner, current, next);
         if (unchanged.isPresent()) {
             return unchanged.get();
@@ -127,7 +127,7 @@ class MemberRules {
             }
             next.remove(current, LeaveReason.REPLACED, Evidence.NONE);
         }
-        return joined(true, next.add(spec), next.group(), next.number());
+        return joinedResult(true, next.add(spec), next.group(), next.number());
     }
 
     /**
@@ -135,11 +135,11 @@ class MemberRules {
      *
      * @param current the member that has the joiner's id
      */
-    final Optional<Result> joinWithoutChange(Joiner joiner, @Nullable Member current, NextView next) {
+    final Optional<Result> joinWithoutChange(Joiner joiner, @Nullable Member current, ViewBuilder next) {
         GroupState group = next.group();
         MemberSpec spec = joiner.spec();
         if (current != null && isSameJoin(current.spec(), spec)) {
-            return Optional.of(joined(false, current, group, next.isNew(current) ? next.number() : group.view()));
+            return Optional.of(joinedResult(false, current, group, next.isNew(current) ? next.number() : group.view()));
         }
         Optional<RemovalRecord> ended = spec.hasAgent()
                 ? tables.removals().find(group.key(), spec.memberId(), spec.instance())
@@ -170,7 +170,7 @@ class MemberRules {
     }
 
     /** A joiner that takes another's place is refused only if it needs seats that the other does not have. */
-    private Optional<Result> refusalByNamespace(MemberSpec joiner, @Nullable Member replaced, NextView next) {
+    private Optional<Result> refusalByNamespace(MemberSpec joiner, @Nullable Member replaced, ViewBuilder next) {
         GroupState group = next.group();
         String namespace = group.key().namespace();
         NamespaceTable namespaces = tables.namespaces();
@@ -183,7 +183,7 @@ class MemberRules {
     }
 
     private static boolean needsSeats(MemberSpec joiner, GroupState group) {
-        return group.policy().seats() == GroupPolicy.Seats.THREE && joiner.countsSeats();
+        return group.policy().seats() == GroupPolicy.Seats.THREE && joiner.supportsSeats();
     }
 
     private boolean lacksSeats(MemberSpec joiner, GroupState group) {
@@ -210,26 +210,26 @@ class MemberRules {
      * monitor applies this, it stops confirming the member, waits until the granted lease has expired, and then
      * requests the removal.
      */
-    Result revoke(Member member, Revocation why, NextView next) {
-        Member revoked = member.revoked(why);
+    Result revoke(Member member, Revocation revocation, ViewBuilder next) {
+        Member revoked = member.revoked(revocation);
         next.group().members().replace(revoked);
-        next.applying()
+        next.context()
                 .events()
-                .revoked(next.group().key(), revoked, next.group().policy());
+                .onRevoked(next.group().key(), revoked, next.group().policy());
         if (next.group().policy().outlasts()) {
-            next.applying()
+            next.context()
                     .events()
-                    .concerned(
+                    .onOwnStateChanged(
                             next.group().key(),
                             Set.of(member.incarnation()),
-                            tables.numbers().of(next.applying().logIndex()));
+                            tables.sequence().of(next.context().logIndex()));
         }
-        next.group().settleShards(next.applying(), tables.numbers());
+        next.group().publishShardChanges(next.context(), tables.sequence());
         return new Result.Revoked(member.incarnation());
     }
 
-    Result revoke(Command.Revoke revoke, Applying applying) {
-        return of(revoke.group(), revoke.memberId(), revoke.incarnation(), applying, (member, next) -> {
+    Result revoke(Command.Revoke revoke, ApplyContext context) {
+        return applyToMember(revoke.group(), revoke.memberId(), revoke.incarnation(), context, (member, next) -> {
             if (!member.hasLease()) {
                 end(member, LeaveReason.EVICTED, Evidence.NONE, next);
                 return new Result.Left(member.incarnation(), next.number());
@@ -239,13 +239,13 @@ class MemberRules {
     }
 
     /** Evicts members that are not on their way out yet, and turns their successors away. Returns how many. */
-    int evictAll(GroupState group, int most, Applying applying) {
+    int evictAll(GroupState group, int max, ApplyContext context) {
         List<Member> members = Arrays.stream(group.members().toArray())
                 .filter(member -> member.revocation() == null
                         || member.revocation().successor().isPresent())
-                .limit(most)
+                .limit(max)
                 .toList();
-        NextView next = new NextView(tables, group, applying);
+        ViewBuilder next = new ViewBuilder(tables, group, context);
         for (Member member : members) {
             if (member.hasLease()) {
                 LeaveReason reason = member.revocation() == null
@@ -260,7 +260,7 @@ class MemberRules {
         return members.size();
     }
 
-    private Result evict(Member member, NextView next) {
+    private Result evict(Member member, ViewBuilder next) {
         return member.revocation() == null
                 ? revoke(member, new Revocation(LeaveReason.EVICTED, Optional.empty()), next)
                 : new Result.Revoked(member.incarnation());
@@ -271,7 +271,7 @@ class MemberRules {
         return current.hasAgent() ? current.instance().equals(joiner.instance()) : current.equals(joiner);
     }
 
-    private Result joined(boolean created, Member member, GroupState group, long view) {
+    private Result joinedResult(boolean created, Member member, GroupState group, long view) {
         GroupPolicy policy = group.policy().forMember(member.spec());
         return new Result.Joined(
                 created,
@@ -286,9 +286,9 @@ class MemberRules {
      * A request that names the incarnation comes from the member itself, which no longer believes in its membership.
      * Any other request can only revoke a member that has a lease, or end the wait for a kept member.
      */
-    Result leave(Command.Leave leave, Applying applying) {
+    Result leave(Command.Leave leave, ApplyContext context) {
         if (leave.incarnation().isEmpty()
-                && tables.kept().isFollowing()
+                && tables.kept().isTracking()
                 && tables.kept()
                         .find(leave.group(), leave.memberId())
                         .filter(this::isAwaited)
@@ -296,7 +296,7 @@ class MemberRules {
             tables.kept().forget(leave.group(), leave.memberId());
             return new Result.Done();
         }
-        return of(leave.group(), leave.memberId(), leave.incarnation(), applying, (member, next) -> {
+        return applyToMember(leave.group(), leave.memberId(), leave.incarnation(), context, (member, next) -> {
             if (leave.incarnation().isEmpty() && member.hasLease()) {
                 return evict(member, next);
             }
@@ -310,7 +310,7 @@ class MemberRules {
      * has to wait. Such an instance does not act as a member, so it can be removed at once. Other instances are not
      * affected.
      */
-    Result withdraw(Command.Withdraw withdraw, Applying applying) {
+    Result withdraw(Command.Withdraw withdraw, ApplyContext context) {
         GroupState group = tables.groups().get(withdraw.group());
         Optional<Member> found =
                 group == null ? Optional.empty() : group.members().find(withdraw.memberId());
@@ -320,7 +320,7 @@ class MemberRules {
         Member member = found.get();
         Optional<UUID> instance = Optional.of(withdraw.instance());
         Revocation revocation = member.revocation();
-        NextView next = new NextView(tables, group, applying);
+        ViewBuilder next = new ViewBuilder(tables, group, context);
         if (member.spec().instance().equals(instance)) {
             end(member, LeaveReason.LEFT, Evidence.NONE, next);
             Result left = new Result.Left(member.incarnation(), next.number());
@@ -335,13 +335,13 @@ class MemberRules {
     }
 
     /** Changes a member in place. A leading member keeps its order until its agent gives back the lead. */
-    Result amend(Command.Amend amend, Applying applying) {
+    Result amend(Command.Amend amend, ApplyContext context) {
         return refusalToKeep(amend).orElseGet(() -> {
             Command.Amend allowed = tables.drains().withoutOwnUndo(amend);
-            Result result = amendPresent(allowed, applying);
+            Result result = amendPresent(allowed, context);
             boolean isAbsent = amend.incarnation().isEmpty() && result.equals(NOT_A_MEMBER);
             boolean isKept = (isAbsent || result instanceof Result.Amended)
-                    && tables.drains().follow(allowed);
+                    && tables.drains().apply(allowed);
             return isAbsent && isKept
                     ? new Result.Amended(
                             0,
@@ -361,12 +361,12 @@ class MemberRules {
         }
         return tables.groups().get(amend.group()) == null
                 ? Optional.of(new Result.Refused(Refusal.UNKNOWN_GROUP, 0))
-                : tables.drains().lackOfRoom(amend.group(), amend.memberId());
+                : tables.drains().refusalIfFull(amend.group(), amend.memberId());
     }
 
-    private Result amendPresent(Command.Amend amend, Applying applying) {
-        return of(amend.group(), amend.memberId(), amend.incarnation(), applying, (member, next) -> {
-            Member amended = amended(member, amend.amendments(), next);
+    private Result amendPresent(Command.Amend amend, ApplyContext context) {
+        return applyToMember(amend.group(), amend.memberId(), amend.incarnation(), context, (member, next) -> {
+            Member amended = applyAmendments(member, amend.amendments(), next);
             if (!amended.equals(member)) {
                 next.amend(amended);
             }
@@ -377,7 +377,7 @@ class MemberRules {
         });
     }
 
-    final Member amended(Member member, List<Command.Amendment> amendments, NextView next) {
+    final Member applyAmendments(Member member, List<Command.Amendment> amendments, ViewBuilder next) {
         Member amended = member;
         for (Command.Amendment amendment : amendments) {
             amended = amend(amended, amendment, next);
@@ -385,27 +385,29 @@ class MemberRules {
         return amended;
     }
 
-    private Member amend(Member member, Command.Amendment amendment, NextView next) {
-        LeadEligibility leading = member.eligibility();
+    private Member amend(Member member, Command.Amendment amendment, ViewBuilder next) {
+        LeadEligibility eligibility = member.eligibility();
         return switch (amendment) {
             case Command.Amendment.Drained(boolean drained) ->
-                holdBack(member, leading.with(drained, leading.unready()), next);
+                updateEligibility(member, eligibility.with(drained, eligibility.unready()), next);
             case Command.Amendment.Ready(boolean ready) ->
-                holdBack(member, leading.with(leading.drained(), !ready), next);
+                updateEligibility(member, eligibility.with(eligibility.drained(), !ready), next);
             case Command.Amendment.Leads(boolean willing) ->
                 willing
-                        ? member.leading(inOrder(member, leading))
-                        : member.leading(leading.inOrder(LeadEligibility.NEVER));
+                        ? member.leading(assignOrderIfEligible(member, eligibility))
+                        : member.leading(eligibility.withOrder(LeadEligibility.NEVER));
             case Command.Amendment.GivesUp(long token) ->
-                isPresentToken(token, leading) ? member.leading(leading.inOrder(LeadEligibility.NEVER)) : member;
+                isCurrentToken(token, eligibility)
+                        ? member.leading(eligibility.withOrder(LeadEligibility.NEVER))
+                        : member;
             case Command.Amendment.Described(var metadata) ->
-                member.as(member.spec().withMetadata(metadata));
-            case Command.Amendment.Lasting(), Command.Amendment.KeepsDrain() -> member;
+                member.withSpec(member.spec().withMetadata(metadata));
+            case Command.Amendment.SurvivesRejoin(), Command.Amendment.KeepsDrain() -> member;
         };
     }
 
-    boolean isPresentToken(long token, LeadEligibility leading) {
-        return token == leading.order();
+    boolean isCurrentToken(long token, LeadEligibility eligibility) {
+        return token == eligibility.order();
     }
 
     /**
@@ -413,57 +415,60 @@ class MemberRules {
      * for one: an older agent would continue to use the incarnation as its token, although others have had larger ones
      * since.
      */
-    private Member holdBack(Member member, LeadEligibility leading, NextView next) {
-        if (leading.holdsBack(member.spec())) {
+    private Member updateEligibility(Member member, LeadEligibility eligibility, ViewBuilder next) {
+        if (eligibility.holdsBack(member.spec())) {
             return member.leading(
-                    mayBelieveToLead(member, next.group()) ? leading : leading.inOrder(LeadEligibility.NEVER));
+                    mayBelieveToLead(member, next.group())
+                            ? eligibility
+                            : eligibility.withOrder(LeadEligibility.NEVER));
         }
-        return member.leading(member.spec().hasAgent() ? leading : inOrder(member, leading));
+        return member.leading(member.spec().hasAgent() ? eligibility : assignOrderIfEligible(member, eligibility));
     }
 
     boolean mayBelieveToLead(Member member, GroupState group) {
         return member.hasLease()
-                && group.leads()
+                && group.leader()
                         .filter(leader -> leader.incarnation() == member.incarnation())
                         .isPresent();
     }
 
-    private LeadEligibility inOrder(Member member, LeadEligibility leading) {
-        boolean waits = leading.order() == LeadEligibility.NEVER && !leading.holdsBack(member.spec());
-        return waits ? leading.inOrder(nextOrder()) : leading;
+    private LeadEligibility assignOrderIfEligible(Member member, LeadEligibility eligibility) {
+        boolean waits = eligibility.order() == LeadEligibility.NEVER && !eligibility.holdsBack(member.spec());
+        return waits ? eligibility.withOrder(nextOrder()) : eligibility;
     }
 
     /** Returns an order larger than that of any earlier leader. */
     long nextOrder() {
-        return tables.numbers().nextIncarnation();
+        return tables.sequence().nextIncarnation();
     }
 
-    private interface Act {
-        Result of(Member member, NextView next);
+    private interface MemberAction {
+        Result apply(Member member, ViewBuilder next);
     }
 
-    private Result of(GroupKey key, String memberId, OptionalLong incarnation, Applying applying, Act act) {
+    private Result applyToMember(
+            GroupKey key, String memberId, OptionalLong incarnation, ApplyContext context, MemberAction action) {
         GroupState group = tables.groups().get(key);
         Optional<Member> member =
                 group == null ? Optional.empty() : group.members().find(memberId);
         if (group == null || member.isEmpty()) {
             return NOT_A_MEMBER;
         }
-        if (!isMeant(member.get(), incarnation)) {
+        if (!matches(member.get(), incarnation)) {
             return new Result.Refused(Refusal.OTHER_INCARNATION, member.get().incarnation());
         }
-        NextView next = new NextView(tables, group, applying);
-        Result result = act.of(member.get(), next);
+        ViewBuilder next = new ViewBuilder(tables, group, context);
+        Result result = action.apply(member.get(), next);
         next.install();
         return result;
     }
 
-    boolean isMeant(Member member, OptionalLong incarnation) {
+    boolean matches(Member member, OptionalLong incarnation) {
         return incarnation.isEmpty() || incarnation.getAsLong() == member.incarnation();
     }
 
     /** Removes a member, and adds its successor if one is waiting. */
-    private void end(Member member, LeaveReason reason, Evidence evidence, NextView next) {
+    private void end(Member member, LeaveReason reason, Evidence evidence, ViewBuilder next) {
         next.remove(member, reason, evidence);
         if (member.revocation() != null) {
             member.revocation()
@@ -475,54 +480,54 @@ class MemberRules {
         }
     }
 
-    Result remove(Command.Remove remove, Applying applying) {
-        Map<GroupKey, NextView> next = new LinkedHashMap<>();
+    Result remove(Command.Remove remove, ApplyContext context) {
+        Map<GroupKey, ViewBuilder> next = new LinkedHashMap<>();
         int removed = 0;
-        for (Command.Target target : remove.targets()) {
+        for (Command.Removal target : remove.targets()) {
             GroupState group = tables.groups().get(target.group());
             Optional<Member> member = group == null
                     ? Optional.empty()
-                    : group.members().find(target.memberId()).filter(there -> isMeant(there, target));
+                    : group.members().find(target.memberId()).filter(there -> matches(there, target));
             if (group != null && member.isPresent()) {
                 end(
                         member.get(),
                         target.reason(),
                         target.evidence(),
-                        next.computeIfAbsent(target.group(), key -> new NextView(tables, group, applying)));
+                        next.computeIfAbsent(target.group(), key -> new ViewBuilder(tables, group, context)));
                 removed++;
             }
         }
-        next.values().forEach(NextView::install);
+        next.values().forEach(ViewBuilder::install);
         return new Result.Removed(removed);
     }
 
     /** Evidence from an older epoch does not count: the present monitor may have confirmed the member since. */
-    boolean isMeant(Member member, Command.Target target) {
+    boolean matches(Member member, Command.Removal target) {
         return member.incarnation() == target.incarnation() && member.assignmentEpoch() == target.assignmentEpoch();
     }
 
-    Result condemn(Command.Condemn condemn, Applying applying) {
-        for (Command.Condemned one : condemn.members()) {
-            Result _ = of(
+    Result revokeSuspected(Command.RevokeSuspected command, ApplyContext context) {
+        for (Command.SuspectedMember one : command.members()) {
+            Result _ = applyToMember(
                     one.group(),
                     one.memberId(),
                     OptionalLong.of(one.incarnation()),
-                    applying,
-                    (member, next) -> mayCondemn(member)
+                    context,
+                    (member, next) -> mayRevokeSuspected(member)
                             ? revoke(member, new Revocation(LeaveReason.CRASHED, Optional.empty()), next)
                             : new Result.Done());
         }
         return new Result.Done();
     }
 
-    boolean mayCondemn(Member member) {
+    boolean mayRevokeSuspected(Member member) {
         return member.hasSeats() && member.revocation() == null;
     }
 
     /** The group's removal records stay, so that a late repetition of a join can't bring a member back. */
-    Result deleteGroup(Command.DeleteGroup delete, Applying applying) {
+    Result deleteGroup(Command.DeleteGroup delete, ApplyContext context) {
         return refusalOf(delete).orElseGet(() -> {
-            tables.groups().drop(tables.groups().find(delete.group()).orElseThrow(), applying);
+            tables.groups().drop(tables.groups().find(delete.group()).orElseThrow(), context);
             tables.drains().forget(delete.group());
             return new Result.Done();
         });

@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberTable {
     private static final int CHUNK = 512;
-    private static final int SMALLEST_CHUNK = 4;
-    private static final int SMALLEST_TABLE = 8;
+    private static final int MIN_CHUNK = 4;
+    private static final int MIN_TABLE = 8;
 
     private final List<Chunk> chunks = new ArrayList<>();
-    private @Nullable Member[] slots = new @Nullable Member[SMALLEST_TABLE];
+    private @Nullable Member[] slots = new @Nullable Member[MIN_TABLE];
     private int size;
-    private long describedBytes;
+    private long specBytes;
     private int candidates;
 
     /** References after the count are cleared, so that removed members can be collected. */
     private static final class Chunk {
-        private @Nullable Member[] members = new @Nullable Member[SMALLEST_CHUNK];
+        private @Nullable Member[] members = new @Nullable Member[MIN_CHUNK];
         private int count;
 
         private Member at(int index) {
@@ -75,8 +75,8 @@ final class MemberTable {
     }
 
     /** The bytes of all specs, with those of the successors that wait. */
-    long describedBytes() {
-        return describedBytes;
+    long specBytes() {
+        return specBytes;
     }
 
     /** How many members may lead. A search for more than these would visit all members. */
@@ -86,7 +86,7 @@ final class MemberTable {
 
     /** @param sign 1 for a member that is added, -1 for one that is taken out */
     private void count(Member member, int sign) {
-        describedBytes += (long) sign * (member.spec().packedBytes() + successorBytes(member));
+        specBytes += (long) sign * (member.spec().packedBytes() + successorBytes(member));
         candidates += member.leadOrder() == LeadEligibility.NEVER ? 0 : sign;
     }
 
@@ -102,7 +102,7 @@ final class MemberTable {
     }
 
     /** The same as {@link #find} for the id of this spec. */
-    @Nullable Member sameId(MemberSpec spec) {
+    @Nullable Member findSameId(MemberSpec spec) {
         return slots[slotOf(spec)];
     }
 
@@ -144,10 +144,10 @@ final class MemberTable {
         if (chunk.count == 0) {
             chunks.remove(chunkIndex);
         } else {
-            mend(chunkIndex);
+            compact(chunkIndex);
         }
         size--;
-        if (slots.length > SMALLEST_TABLE && size * 6 < slots.length) {
+        if (slots.length > MIN_TABLE && size * 6 < slots.length) {
             rehash(slots.length / 2);
         } else {
             closeGap(slotOf(member.spec()));
@@ -155,7 +155,7 @@ final class MemberTable {
     }
 
     /** Merges a chunk that has become small with a small neighbor, and frees unneeded space. */
-    private void mend(int index) {
+    private void compact(int index) {
         Chunk chunk = chunks.get(index);
         if (index > 0 && chunks.get(index - 1).count + chunk.count <= CHUNK / 2) {
             chunks.get(index - 1).append(chunk);
@@ -163,8 +163,8 @@ final class MemberTable {
         } else if (index + 1 < chunks.size() && chunks.get(index + 1).count + chunk.count <= CHUNK / 2) {
             chunk.append(chunks.get(index + 1));
             chunks.remove(index + 1);
-        } else if (chunk.members.length > SMALLEST_CHUNK && chunk.count * 4 <= chunk.members.length) {
-            chunk.members = Arrays.copyOf(chunk.members, Math.max(SMALLEST_CHUNK, chunk.count * 2));
+        } else if (chunk.members.length > MIN_CHUNK && chunk.count * 4 <= chunk.members.length) {
+            chunk.members = Arrays.copyOf(chunk.members, Math.max(MIN_CHUNK, chunk.count * 2));
         }
     }
 
@@ -227,8 +227,8 @@ final class MemberTable {
     private int slotOf(MemberSpec spec) {
         int mask = slots.length - 1;
         int slot = spec.idHash() & mask;
-        for (Member there = slots[slot]; there != null; there = slots[slot]) {
-            if (there.spec().idHash() == spec.idHash() && there.spec().hasIdOf(spec)) {
+        for (Member occupant = slots[slot]; occupant != null; occupant = slots[slot]) {
+            if (occupant.spec().idHash() == spec.idHash() && occupant.spec().hasIdOf(spec)) {
                 return slot;
             }
             slot = (slot + 1) & mask;
@@ -239,8 +239,8 @@ final class MemberTable {
     private int slotOf(byte[] id, int hash) {
         int mask = slots.length - 1;
         int slot = hash & mask;
-        for (Member there = slots[slot]; there != null; there = slots[slot]) {
-            if (there.spec().idHash() == hash && there.spec().hasId(id)) {
+        for (Member occupant = slots[slot]; occupant != null; occupant = slots[slot]) {
+            if (occupant.spec().idHash() == hash && occupant.spec().hasId(id)) {
                 return slot;
             }
             slot = (slot + 1) & mask;
@@ -267,13 +267,13 @@ final class MemberTable {
         int slot = gap;
         while (true) {
             slot = (slot + 1) & mask;
-            Member there = slots[slot];
-            if (there == null) {
+            Member occupant = slots[slot];
+            if (occupant == null) {
                 break;
             }
-            int home = there.spec().idHash() & mask;
+            int home = occupant.spec().idHash() & mask;
             if (((slot - home) & mask) >= ((slot - gap) & mask)) {
-                slots[gap] = there;
+                slots[gap] = occupant;
                 gap = slot;
             }
         }

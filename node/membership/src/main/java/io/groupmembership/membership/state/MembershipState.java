@@ -2,25 +2,25 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.KeyChange;
-import io.groupmembership.membership.KeyPosition;
-import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.LeadEligibility;
+import io.groupmembership.membership.LeaderTerm;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.Term;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.kv.KeyChange;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.kv.KvEntry;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
@@ -62,14 +62,14 @@ public final class MembershipState {
     private final ShardRules shards;
     private final LeadRules leads;
     private final RecoveryRule recovery;
-    private final BatchResults batchResults = new BatchResults();
-    private final RequestResults requestResults = new RequestResults();
+    private final BatchResultCache batchResults = new BatchResultCache();
+    private final RequestResultCache requestResults = new RequestResultCache();
     private long appliedIndex;
-    private FormatLevel level = FormatLevel.LEASES;
+    private FormatLevel level = FormatLevel.LEVEL_1;
 
     /** The initial state of a cluster. */
     public MembershipState(UUID clusterId) {
-        this(clusterId, Rules.USUAL);
+        this(clusterId, Rules.DEFAULT);
     }
 
     MembershipState(UUID clusterId, Rules rules) {
@@ -83,7 +83,7 @@ public final class MembershipState {
             Function<Tables, KeyRules> keys,
             Function<Tables, ShardRules> shards,
             Function<Tables, LeadRules> lead) {
-        static final Rules USUAL = new Rules(MemberRules::new, NodeRules::new);
+        static final Rules DEFAULT = new Rules(MemberRules::new, NodeRules::new);
 
         Rules(Function<Tables, MemberRules> members, Function<Tables, NodeRules> nodes) {
             this(members, nodes, KeyRules::new, ShardRules::new, LeadRules::new);
@@ -103,13 +103,13 @@ public final class MembershipState {
         this.clusterId = clusterId;
         this.appliedIndex = appliedIndex;
         this.tables = new Tables(
-                new Numbers(recoveryEpoch, joinCounter),
+                new EpochSequence(recoveryEpoch, joinCounter),
                 new GroupTable(viewFloor, store.namespaces()),
                 nodeTable,
                 history,
                 new RemovalRecords(),
                 store,
-                new KeptTable(store),
+                new KeptMemberTable(store),
                 new KeyHistory(),
                 store.namespaces());
         tables.keyHistory().forgetUpTo(position());
@@ -127,38 +127,38 @@ public final class MembershipState {
      * @param logIndex larger than that of the previous entry
      * @return one result for each request of the batch, in order
      */
-    public List<Result> apply(Entry entry, long logIndex, EventSink events) {
+    public List<Result> apply(LogEntry entry, long logIndex, EventSink events) {
         appliedIndex = logIndex;
         Batch batch = entry.batch();
         if (batch.requests().isEmpty()) {
             return List.of();
         }
-        Optional<List<Result>> earlier = batchResults.earlier(batch);
+        Optional<List<Result>> earlier = batchResults.find(batch);
         if (earlier.isPresent()) {
             return earlier.get();
         }
-        Applying applying = new Applying(entry, logIndex, events);
+        ApplyContext context = new ApplyContext(entry, logIndex, events);
         List<Result> results = new ArrayList<>(batch.requests().size());
-        for (Request request : batch.requests()) {
-            results.add(applyOnce(request, applying));
+        for (CommandRequest request : batch.requests()) {
+            results.add(applyOnce(request, context));
         }
         results = List.copyOf(results);
-        batchResults.remember(batch, results);
+        batchResults.put(batch, results);
         return results;
     }
 
-    private Result applyOnce(Request request, Applying applying) {
+    private Result applyOnce(CommandRequest request, ApplyContext context) {
         if (request.idempotencyKey().isEmpty()) {
-            return apply(request.command(), applying);
+            return apply(request.command(), context);
         }
-        Request.IdempotencyKey key = request.idempotencyKey().get();
-        Optional<Result> earlier = requestResults.earlier(key);
+        CommandRequest.IdempotencyKey key = request.idempotencyKey().get();
+        Optional<Result> earlier = requestResults.find(key);
         if (earlier.isPresent()) {
             return earlier.get();
         }
-        Result result = apply(request.command(), applying);
+        Result result = apply(request.command(), context);
         if (!isPending(result)) {
-            requestResults.remember(key, result);
+            requestResults.put(key, result);
         }
         return result;
     }
@@ -179,42 +179,41 @@ public final class MembershipState {
                 && refused.reason().limit().isPresent();
     }
 
-    private Result apply(Command command, Applying applying) {
+    private Result apply(Command command, ApplyContext context) {
         TermTable terms = tables.groups().terms();
-        boolean wasKept = terms.isKept();
+        boolean wasEnabled = terms.isEnabled();
         raiseLevel(FormatLevel.of(command));
-        if (terms.isKept() && !wasKept) {
+        if (terms.isEnabled() && !wasEnabled) {
             tables.groups()
                     .all()
-                    .forEach(group -> terms.begin(group, applying.entry().leaderMillis()));
+                    .forEach(group -> terms.begin(group, context.entry().leaderMillis()));
         }
         return switch (command) {
-            case Command.Join join -> members.join(join, applying);
-            case Command.Leave leave -> members.leave(leave, applying);
-            case Command.Withdraw withdraw -> members.withdraw(withdraw, applying);
-            case Command.Remove remove -> members.remove(remove, applying);
-            case Command.Condemn condemn -> members.condemn(condemn, applying);
-            case Command.PutPolicy put -> new PolicyRule(tables).put(put, applying);
-            case Command.KvWrite write -> keys.write(write, applying);
-            case Command.IfLeader write -> keys.writeIfLeader(write, applying);
-            case Command.IfOwner write -> keys.writeIfOwner(write, applying);
-            case Command.PutShards put -> shards.put(put, applying);
-            case Command.MoveShards move -> shards.move(move, applying);
-            case Command.ReportShards report -> shards.report(report, applying);
-            case Command.NodeUp up -> nodes.nodeUp(up, applying);
-            case Command.NodeDown down -> nodes.nodeDown(down, applying);
-            case Command.Tick tick -> nodes.tick(tick, applying);
-            case Command.Assign assign -> nodes.assign(assign, applying);
-            case Command.MoveSeats move -> nodes.moveSeats(move, applying);
-            case Command.Revoke revoke -> members.revoke(revoke, applying);
-            case Command.Recover recover -> recovery.recover(recover, applying);
-            case Command.Amend amend -> members.amend(amend, applying);
-            case Command.MoveLead move -> leads.move(move, applying);
-            case Command.Rejoin rejoin -> members.rejoin(rejoin, applying);
-            case Command.DeleteGroup delete -> members.deleteGroup(delete, applying);
+            case Command.Join join -> members.join(join, context);
+            case Command.Leave leave -> members.leave(leave, context);
+            case Command.Withdraw withdraw -> members.withdraw(withdraw, context);
+            case Command.Remove remove -> members.remove(remove, context);
+            case Command.RevokeSuspected revoke -> members.revokeSuspected(revoke, context);
+            case Command.PutPolicy put -> new PolicyRule(tables).put(put, context);
+            case Command.KvWrite write -> keys.write(write, context);
+            case Command.IfLeader write -> keys.writeIfLeader(write, context);
+            case Command.IfOwner write -> keys.writeIfOwner(write, context);
+            case Command.PutShards put -> shards.put(put, context);
+            case Command.MoveShards move -> shards.move(move, context);
+            case Command.ReportShards report -> shards.report(report, context);
+            case Command.NodeUp up -> nodes.nodeUp(up, context);
+            case Command.NodeDown down -> nodes.nodeDown(down, context);
+            case Command.Tick tick -> nodes.tick(tick, context);
+            case Command.Assign assign -> nodes.assign(assign, context);
+            case Command.MoveSeats move -> nodes.moveSeats(move, context);
+            case Command.Revoke revoke -> members.revoke(revoke, context);
+            case Command.Recover recover -> recovery.recover(recover, context);
+            case Command.Amend amend -> members.amend(amend, context);
+            case Command.MoveLead move -> leads.move(move, context);
+            case Command.Rejoin rejoin -> members.rejoin(rejoin, context);
+            case Command.DeleteGroup delete -> members.deleteGroup(delete, context);
             case Command.PutLimits put -> tables.namespaces().limits().put(put);
-            case Command.DeleteNamespace delete ->
-                new NamespaceDeletion(tables, members, keys).delete(delete, applying);
+            case Command.DeleteNamespace delete -> new NamespaceDeletion(tables, members, keys).delete(delete, context);
         };
     }
 
@@ -224,9 +223,9 @@ public final class MembershipState {
      * The result that a request would get now, if it is a repetition under its key, or if {@link DryRun} finds
      * that it would change nothing. Empty for all other requests.
      */
-    public Optional<Result> resultIfUnchanged(Request request) {
+    public Optional<Result> resultIfUnchanged(CommandRequest request) {
         return request.idempotencyKey()
-                .flatMap(requestResults::earlier)
+                .flatMap(requestResults::find)
                 .or(() -> new DryRun(tables).resultIfUnchanged(request.command()));
     }
 
@@ -236,12 +235,12 @@ public final class MembershipState {
 
     /** The number of forced recoveries of the cluster. */
     public long recoveryEpoch() {
-        return tables.numbers().recoveryEpoch();
+        return tables.sequence().recoveryEpoch();
     }
 
     /** The latest incarnation, which is also the largest. */
     public long lastIncarnation() {
-        return tables.numbers().lastIncarnation();
+        return tables.sequence().lastIncarnation();
     }
 
     /** The index of the last entry that was applied, -1 before the first. */
@@ -264,7 +263,7 @@ public final class MembershipState {
 
     /** The number of keys with a value, without the entries that the nodes keep for themselves. */
     public int keyCount() {
-        return tables.store().keysOfClients();
+        return tables.store().clientKeyCount();
     }
 
     /** The current view; empty if the group does not exist. */
@@ -328,7 +327,7 @@ public final class MembershipState {
                 .filter(member -> member.incarnation() == incarnation)
                 .flatMap(_ -> tables.groups().find(key))
                 .map(group -> Objects.requireNonNullElseGet(group.shards(), ShardState::new)
-                        .listOf(incarnation, position(), level().includes(FormatLevel.SEAT_MOVES)));
+                        .listOf(incarnation, position(), level().includes(FormatLevel.LEVEL_8)));
     }
 
     /** What the agent with this instance needs to know about its member. */
@@ -384,15 +383,15 @@ public final class MembershipState {
     }
 
     /**
-     * The fingerprints that may have changed with {@link EventSink#concerned}, by incarnation. They include that of the
+     * The fingerprints that may have changed with {@link EventSink#onOwnStateChanged}, by incarnation. They include that of the
      * next in line, which may have moved up without a change of its own.
      *
      * @param slot of the node whose members are wanted
      */
-    public Map<Long, Long> fingerprintsAfter(GroupKey key, Set<Long> concerned, int slot) {
+    public Map<Long, Long> fingerprintsAfter(GroupKey key, Set<Long> changed, int slot) {
         Map<Long, Long> fingerprints = new TreeMap<>();
-        Stream.concat(concerned.stream(), Stream.of(nextInLine(key)))
-                .flatMap(incarnation -> living(key, incarnation).stream())
+        Stream.concat(changed.stream(), Stream.of(nextInLine(key)))
+                .flatMap(incarnation -> memberByIncarnation(key, incarnation).stream())
                 .filter(member -> member.seatsAt(slot) > 0)
                 .forEach(member -> fingerprints.put(member.incarnation(), fingerprint(key, member)));
         return fingerprints;
@@ -407,8 +406,8 @@ public final class MembershipState {
     }
 
     /** The first of the ids that join a group drained. */
-    public List<String> keptDrains(GroupKey key, int most) {
-        return tables.drains().of(key, most);
+    public List<String> keptDrains(GroupKey key, int max) {
+        return tables.drains().of(key, max);
     }
 
     /** The longest lease that any group grants its members now. */
@@ -421,7 +420,7 @@ public final class MembershipState {
      * cluster before a restore. Takes time proportional to the number of members.
      */
     public long longestHeldLeaseMillis() {
-        long longest = Math.max(longestLeaseMillis(), RestoreWait.recordedMillis(this));
+        long longest = Math.max(longestLeaseMillis(), RestoreLeaseWait.recordedMillis(this));
         for (GroupState group : tables.groups().all()) {
             for (Member member : group.members().inOrder()) {
                 if (member.hasLease()) {
@@ -447,7 +446,7 @@ public final class MembershipState {
     public List<GroupView.Summary> groups() {
         return tables.groups().all().stream()
                 .map(group -> new GroupView.Summary(
-                        group.key(), group.view(), group.members().size(), group.leader(), group.changedAtMillis()))
+                        group.key(), group.view(), group.members().size(), group.leaderId(), group.changedAtMillis()))
                 .toList();
     }
 
@@ -459,7 +458,7 @@ public final class MembershipState {
 
     /** The position of the newest possible change of all groups, in the terms of {@link ViewChange#position}. */
     public long position() {
-        return tables.numbers().of(appliedIndex);
+        return tables.sequence().of(appliedIndex);
     }
 
     /** The changes of all groups after a position; empty if the watcher must start over. */
@@ -468,8 +467,8 @@ public final class MembershipState {
     }
 
     /** The newest changes of all groups, in log order. */
-    public List<ViewChange> latestChanges(int most) {
-        return tables.history().latest(most);
+    public List<ViewChange> latestChanges(int max) {
+        return tables.history().latest(max);
     }
 
     public Optional<RemovalRecord> removal(GroupKey key, String memberId) {
@@ -493,7 +492,7 @@ public final class MembershipState {
     }
 
     /** Who has led a group, the oldest first; nobody below format level 8. */
-    public List<Term> terms(GroupKey key) {
+    public List<LeaderTerm> terms(GroupKey key) {
         return tables.groups().terms().of(key);
     }
 
@@ -506,8 +505,8 @@ public final class MembershipState {
      *
      * @param after the last key to skip; empty for all keys with the prefix
      */
-    public List<Map.Entry<String, KvEntry>> keys(String prefix, String after, int most) {
-        return tables.store().list(prefix, after, most);
+    public List<Map.Entry<String, KvEntry>> keys(String prefix, String after, int max) {
+        return tables.store().list(prefix, after, max);
     }
 
     /** The point after all changes of keys so far. */
@@ -544,7 +543,7 @@ public final class MembershipState {
     public void forEachMonitoredBy(int slot, BiConsumer<GroupView.Summary, Member> visitor) {
         for (GroupState group : tables.groups().all()) {
             GroupView.Summary summary = new GroupView.Summary(
-                    group.key(), group.view(), group.members().size(), group.leader(), group.changedAtMillis());
+                    group.key(), group.view(), group.members().size(), group.leaderId(), group.changedAtMillis());
             group.members().forEach(member -> {
                 if (member.seatsAt(slot) > 0) {
                     visitor.accept(summary, member);
@@ -564,13 +563,13 @@ public final class MembershipState {
         if (!level.includes(needed)) {
             level = needed;
         }
-        if (needed.includes(FormatLevel.KEEPING)) {
-            tables.kept().follow();
+        if (needed.includes(FormatLevel.LEVEL_4)) {
+            tables.kept().enableTracking();
         }
         // older nodes keep no reserve, and must arrive at the same state
-        if (needed.includes(FormatLevel.SEAT_MOVES)) {
+        if (needed.includes(FormatLevel.LEVEL_8)) {
             tables.groups().seatLoad().keepReserve();
-            tables.groups().terms().keep();
+            tables.groups().terms().enable();
         }
     }
 
@@ -579,12 +578,12 @@ public final class MembershipState {
     }
 
     /** Whether members are written with their {@code LeadEligibility}. */
-    boolean writesLeading() {
-        return level.includes(FormatLevel.AMENDMENTS);
+    boolean writesEligibility() {
+        return level.includes(FormatLevel.LEVEL_2);
     }
 
     long joinCounter() {
-        return tables.numbers().joins();
+        return tables.sequence().joins();
     }
 
     long viewFloor() {
@@ -602,12 +601,12 @@ public final class MembershipState {
 
     /** The member that leads the group now. */
     public Optional<Member> leader(GroupKey key) {
-        return tables.groups().find(key).flatMap(GroupState::leads);
+        return tables.groups().find(key).flatMap(GroupState::leader);
     }
 
     /** The first members that would lead after the present leader, in that order. */
-    public List<Member> standbys(GroupKey key, int most) {
-        return tables.groups().find(key).map(group -> group.standbys(most)).orElse(List.of());
+    public List<Member> standbys(GroupKey key, int max) {
+        return tables.groups().find(key).map(group -> group.standbys(max)).orElse(List.of());
     }
 
     /** The incarnation of the first standby, or 0. */
@@ -621,7 +620,7 @@ public final class MembershipState {
         return group == null ? Optional.empty() : group.members().find(memberId);
     }
 
-    Optional<Member> living(GroupKey key, long incarnation) {
+    Optional<Member> memberByIncarnation(GroupKey key, long incarnation) {
         return tables.groups().find(key).flatMap(group -> group.members().byIncarnation(incarnation));
     }
 
@@ -637,11 +636,11 @@ public final class MembershipState {
         return tables.removals();
     }
 
-    BatchResults batchResults() {
+    BatchResultCache batchResults() {
         return batchResults;
     }
 
-    RequestResults requestResults() {
+    RequestResultCache requestResults() {
         return requestResults;
     }
 
@@ -650,17 +649,17 @@ public final class MembershipState {
     }
 
     /** The context in which a command is applied. */
-    record Applying(Entry entry, long logIndex, EventSink events) {}
+    record ApplyContext(LogEntry entry, long logIndex, EventSink events) {}
 
     /** The tables that the rules read and write. */
     record Tables(
-            Numbers numbers,
+            EpochSequence sequence,
             GroupTable groups,
             NodeTable nodes,
             ChangeHistory history,
             RemovalRecords removals,
             KvStore store,
-            KeptTable kept,
+            KeptMemberTable kept,
             KeyHistory keyHistory,
             NamespaceTable namespaces) {
         DrainTable drains() {

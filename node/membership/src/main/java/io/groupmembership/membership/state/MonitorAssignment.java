@@ -17,7 +17,7 @@ public final class MonitorAssignment {
     private MonitorAssignment() {}
 
     /** The most members that a node may have, with {@code liveNodes} nodes and {@code members} members in all. */
-    static int bound(long members, int liveNodes) {
+    static int maxLoad(long members, int liveNodes) {
         long share = members * (100 + SLACK_PERCENT);
         long parts = 100L * liveNodes;
         return Math.toIntExact((share + parts - 1) / parts);
@@ -26,17 +26,17 @@ public final class MonitorAssignment {
     /**
      * Chooses among the live nodes.
      *
-     * @param memberPlace see {@link #place}
+     * @param memberHash see {@link #memberHash}
      * @param members the number of all members, including this one
      * @return the slot of the node, or {@link NodeTable#NO_NODE} if no node is live
      */
-    static int choose(long memberPlace, NodeTable nodes, long members) {
-        int bound = bound(members, Math.max(1, nodes.liveCount()));
+    static int choose(long memberHash, NodeTable nodes, long members) {
+        int maxLoad = maxLoad(members, Math.max(1, nodes.liveCount()));
         int best = NodeTable.NO_NODE;
         long bestScore = 0;
         for (int slot = 0; slot < nodes.slots(); slot++) {
-            if (nodes.isLive(slot) && nodes.load(slot) < bound) {
-                long score = score(memberPlace, nodes.place(slot));
+            if (nodes.isLive(slot) && nodes.load(slot) < maxLoad) {
+                long score = score(memberHash, nodes.hash(slot));
                 if (best == NodeTable.NO_NODE || Long.compareUnsigned(score, bestScore) > 0) {
                     best = slot;
                     bestScore = score;
@@ -47,16 +47,16 @@ public final class MonitorAssignment {
     }
 
     /** Whether the candidate scores higher than the current node for this member. */
-    static boolean prefers(long memberPlace, long candidatePlace, long currentPlace) {
-        return Long.compareUnsigned(score(memberPlace, candidatePlace), score(memberPlace, currentPlace)) > 0;
+    static boolean prefers(long memberHash, long candidateHash, long currentHash) {
+        return Long.compareUnsigned(score(memberHash, candidateHash), score(memberHash, currentHash)) > 0;
     }
 
     /** A member's key for rendezvous hashing: a hash of its group and id. */
-    static long place(GroupKey group, MemberSpec spec) {
+    static long memberHash(GroupKey group, MemberSpec spec) {
         return MemberSpec.mix(((long) group.hashCode() << 32) ^ (spec.idHash() & 0xFFFFFFFFL));
     }
 
-    private static long score(long memberPlace, long nodePlace) {
-        return MemberSpec.mix(memberPlace ^ nodePlace);
+    private static long score(long memberHash, long nodeHash) {
+        return MemberSpec.mix(memberHash ^ nodeHash);
     }
 }

@@ -1,10 +1,10 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.NamespaceLimit;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 record NamespaceDeletion(Tables tables, MemberRules members, KeyRules keys) {
     /** The most members or keys for one command, because other commands wait for it. */
-    static final int STEP = 10_000;
+    static final int MAX_PER_COMMAND = 10_000;
 
     static Optional<Result> refusalOf(Command.DeleteNamespace delete, NamespaceTable namespaces) {
         if (!namespaces.has(delete.namespace())) {
@@ -31,26 +31,28 @@ record NamespaceDeletion(Tables tables, MemberRules members, KeyRules keys) {
                 : Optional.empty();
     }
 
-    Result delete(Command.DeleteNamespace delete, Applying applying) {
+    Result delete(Command.DeleteNamespace delete, ApplyContext context) {
         return refusalOf(delete, tables.namespaces()).orElseGet(() -> {
-            int left = STEP;
+            int left = MAX_PER_COMMAND;
             for (GroupState group : tables.groups().of(delete.namespace())) {
-                left -= members.evictAll(group, left, applying);
+                left -= members.evictAll(group, left, context);
             }
             if (tables.namespaces().used(delete.namespace(), NamespaceLimit.MEMBERS) == 0) {
-                deleteData(delete.namespace(), applying);
+                deleteData(delete.namespace(), context);
             }
             return new Result.Done();
         });
     }
 
-    private void deleteData(String namespace, Applying applying) {
-        for (String prefix : List.of(KeptTable.prefix(namespace), DrainTable.prefix(namespace))) {
-            tables.store().list(prefix, "", STEP).forEach(kept -> tables.store().remove(kept.getKey()));
+    private void deleteData(String namespace, ApplyContext context) {
+        for (String prefix : List.of(KeptMemberTable.prefix(namespace), DrainTable.prefix(namespace))) {
+            tables.store()
+                    .list(prefix, "", MAX_PER_COMMAND)
+                    .forEach(kept -> tables.store().remove(kept.getKey()));
         }
-        tables.groups().of(namespace).forEach(group -> tables.groups().drop(group, applying));
-        for (var entry : tables.store().list(namespace + "/", "", STEP)) {
-            Result _ = keys.write(new Command.KvDelete(entry.getKey(), new KvCondition.Always()), applying);
+        tables.groups().of(namespace).forEach(group -> tables.groups().drop(group, context));
+        for (var entry : tables.store().list(namespace + "/", "", MAX_PER_COMMAND)) {
+            Result _ = keys.write(new Command.KvDelete(entry.getKey(), new KvCondition.Always()), context);
         }
     }
 }

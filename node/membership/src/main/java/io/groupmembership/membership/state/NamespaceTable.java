@@ -23,17 +23,17 @@ final class NamespaceTable {
      * What a namespace, a group or a key uses.
      *
      * @param allGroups with the blank ones, which no limit counts
-     * @param heartbeatParts in the unit of {@link SeatLoad}
+     * @param heartbeatParts in the unit of {@link SeatHeartbeatBudget}
      */
-    record Use(long keyBytes, long allGroups, long groups, long members, long shards, long heartbeatParts) {
-        static final Use NONE = new Use(0, 0, 0, 0, 0, 0);
+    record Usage(long keyBytes, long allGroups, long groups, long members, long shards, long heartbeatParts) {
+        static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0);
 
-        static Use ofKeys(long bytes) {
-            return new Use(bytes, 0, 0, 0, 0, 0);
+        static Usage ofKeys(long bytes) {
+            return new Usage(bytes, 0, 0, 0, 0, 0);
         }
 
-        private Use replacing(Use before, Use after) {
-            return new Use(
+        private Usage replacing(Usage before, Usage after) {
+            return new Usage(
                     keyBytes - before.keyBytes + after.keyBytes,
                     allGroups - before.allGroups + after.allGroups,
                     groups - before.groups + after.groups,
@@ -53,7 +53,7 @@ final class NamespaceTable {
         }
     }
 
-    private final Map<String, Use> uses = new HashMap<>();
+    private final Map<String, Usage> usages = new HashMap<>();
     private final TreeSet<String> names = new TreeSet<>();
     private final LimitTable limits = new LimitTable();
 
@@ -62,49 +62,54 @@ final class NamespaceTable {
     }
 
     /** Counts the change of one group or key. */
-    void count(String namespace, Use before, Use after) {
-        Use sum = uses.getOrDefault(namespace, Use.NONE).replacing(before, after);
-        if (sum.equals(Use.NONE)) {
-            uses.remove(namespace);
+    void count(String namespace, Usage before, Usage after) {
+        Usage sum = usages.getOrDefault(namespace, Usage.NONE).replacing(before, after);
+        if (sum.equals(Usage.NONE)) {
+            usages.remove(namespace);
             names.remove(namespace);
-        } else if (uses.put(namespace, sum) == null) {
+        } else if (usages.put(namespace, sum) == null) {
             names.add(namespace);
         }
     }
 
     /** Whether it has a key or a group, even a blank one. */
     boolean has(String namespace) {
-        return uses.containsKey(namespace);
+        return usages.containsKey(namespace);
     }
 
     int size() {
-        return uses.size();
+        return usages.size();
     }
 
-    List<String> namesAfter(String after, int most) {
-        return names.tailSet(after, false).stream().limit(most).toList();
+    List<String> namesAfter(String after, int max) {
+        return names.tailSet(after, false).stream().limit(max).toList();
     }
 
     long used(String namespace, NamespaceLimit limit) {
-        return whole(limit, uses.getOrDefault(namespace, Use.NONE).of(limit));
+        return toLimitUnit(limit, usages.getOrDefault(namespace, Usage.NONE).of(limit));
     }
 
-    /** @param more in the unit of {@link Use} */
+    /** @param more in the unit of {@link Usage} */
     Optional<Result> refusalOf(String namespace, NamespaceLimit limit, long more) {
         OptionalLong max = more > 0 ? limits.of(namespace, limit) : OptionalLong.empty();
         return max.isPresent()
-                        && whole(limit, uses.getOrDefault(namespace, Use.NONE).of(limit) + more) > max.getAsLong()
+                        && toLimitUnit(
+                                        limit,
+                                        usages.getOrDefault(namespace, Usage.NONE)
+                                                        .of(limit)
+                                                + more)
+                                > max.getAsLong()
                 ? Optional.of(new Result.Refused(refusal(limit), max.getAsLong()))
                 : Optional.empty();
     }
 
     /** The refusal that another member with this policy would get for three seats. */
     Optional<Result> refusalOfSeats(String namespace, GroupPolicy policy) {
-        return refusalOf(namespace, NamespaceLimit.HEARTBEATS, SeatLoad.partsOfMember(policy));
+        return refusalOf(namespace, NamespaceLimit.HEARTBEATS, SeatHeartbeatBudget.partsOfMember(policy));
     }
 
-    private static long whole(NamespaceLimit limit, long amount) {
-        return limit == NamespaceLimit.HEARTBEATS ? Math.ceilDiv(amount, SeatLoad.PARTS) : amount;
+    private static long toLimitUnit(NamespaceLimit limit, long amount) {
+        return limit == NamespaceLimit.HEARTBEATS ? Math.ceilDiv(amount, SeatHeartbeatBudget.PARTS) : amount;
     }
 
     private static Refusal refusal(NamespaceLimit limit) {

@@ -6,14 +6,14 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** The rules for nodes: their registration, and the assignment of monitors when a node comes, goes or restarts. */
 class NodeRules {
-    private static final int AS_BEFORE = -2;
+    private static final int UNCHANGED = -2;
 
     private final Tables tables;
 
@@ -21,55 +21,55 @@ class NodeRules {
         this.tables = tables;
     }
 
-    Result nodeUp(Command.NodeUp up, Applying applying) {
+    Result nodeUp(Command.NodeUp up, ApplyContext context) {
         Optional<NodeRecord> known = tables.nodes().find(up.nodeId());
         if (known.isEmpty() && tables.nodes().slots() >= NodeRecord.MAX_NODES) {
             return new Result.Refused(Refusal.TOO_MANY_NODES, NodeRecord.MAX_NODES);
         }
         NodeRecord before = known.orElseGet(() -> new NodeRecord(
                 tables.nodes().slots(), up.nodeId(), up.address(), up.udpAddress(), up.hashKey(), true, 1, 0, 0, -1));
-        NodeRecord node = before.at(up.address(), up.udpAddress(), up.hashKey());
+        NodeRecord node = before.withAddresses(up.address(), up.udpAddress(), up.hashKey());
         if (known.isPresent() && known.get().equals(node)) {
             return new Result.Done();
         }
         tables.nodes().put(node);
-        applying.events().nodeChanged(node);
+        context.events().onNodeChanged(node);
         if (known.isEmpty()) {
-            spread(node, applying);
+            rebalanceTo(node, context);
         }
         return new Result.Done();
     }
 
-    Result tick(Command.Tick tick, Applying applying) {
+    Result tick(Command.Tick tick, ApplyContext context) {
         for (Command.Beat beat : tick.beats()) {
-            tables.nodes().find(beat.nodeId()).ifPresent(node -> beat(beat, node, applying));
+            tables.nodes().find(beat.nodeId()).ifPresent(node -> applyBeat(beat, node, context));
         }
         return new Result.Done();
     }
 
-    private void beat(Command.Beat beat, NodeRecord node, Applying applying) {
+    private void applyBeat(Command.Beat beat, NodeRecord node, ApplyContext context) {
         if (node.bootId() != beat.bootId()) {
-            booted(node.withBoot(beat.bootId()), applying);
+            onRestart(node.withBootId(beat.bootId()), context);
         }
         if (!node.live() && beat.appliedIndex() >= node.downIndex()) {
-            NodeRecord up = node.withBoot(beat.bootId()).up();
+            NodeRecord up = node.withBootId(beat.bootId()).up();
             tables.nodes().put(up);
-            applying.events().nodeChanged(up);
-            spread(up, applying);
+            context.events().onNodeChanged(up);
+            rebalanceTo(up, context);
         }
-        applying.events().ticked(beat.nodeId(), beat.nonce());
+        context.events().onBeatApplied(beat.nodeId(), beat.nonce());
     }
 
     /**
      * The node has a new process, which does not know what the previous one had confirmed, or had promised to stop
      * confirming. So its members get a new assignment epoch, in which neither matters.
      */
-    void booted(NodeRecord node, Applying applying) {
+    void onRestart(NodeRecord node, ApplyContext context) {
         tables.nodes().put(node);
-        applying.events().nodeChanged(node);
+        context.events().onNodeChanged(node);
         reassign(
-                applying,
-                (group, member) -> member.monitorSlot() == node.slot() ? node.slot() : AS_BEFORE,
+                context,
+                (group, member) -> member.monitorSlot() == node.slot() ? node.slot() : UNCHANGED,
                 (group, member) -> afterBoot(node.slot(), member));
     }
 
@@ -82,12 +82,12 @@ class NodeRules {
     }
 
     /** Gives a node that has become live its share of the members. */
-    private void spread(NodeRecord node, Applying applying) {
+    private void rebalanceTo(NodeRecord node, ApplyContext context) {
         reassign(
-                applying,
+                context,
                 (group, member) -> {
                     int slot = monitorWith(node.slot(), group, member);
-                    return slot == member.monitorSlot() ? AS_BEFORE : slot;
+                    return slot == member.monitorSlot() ? UNCHANGED : slot;
                 },
                 (group, member) -> SeatAssignment.sharedWith(node.slot(), withLiveNodes(group, member)));
     }
@@ -98,20 +98,20 @@ class NodeRules {
      */
     private int monitorWith(int slot, GroupKey group, Member member) {
         int current = member.monitorSlot();
-        long place = MonitorAssignment.place(group, member.spec());
+        long memberHash = MonitorAssignment.memberHash(group, member.spec());
         if (current == NodeTable.NO_NODE || !tables.nodes().isLive(current)) {
             return MonitorAssignment.choose(
-                    place, tables.nodes(), tables.groups().memberCount());
+                    memberHash, tables.nodes(), tables.groups().memberCount());
         }
         boolean moves = tables.nodes().load(slot)
-                        < MonitorAssignment.bound(
+                        < MonitorAssignment.maxLoad(
                                 tables.groups().memberCount(), tables.nodes().liveCount())
                 && MonitorAssignment.prefers(
-                        place, tables.nodes().place(slot), tables.nodes().place(current));
+                        memberHash, tables.nodes().hash(slot), tables.nodes().hash(current));
         return moves ? slot : current;
     }
 
-    Result nodeDown(Command.NodeDown down, Applying applying) {
+    Result nodeDown(Command.NodeDown down, ApplyContext context) {
         Optional<NodeRecord> known = tables.nodes().find(down.nodeId());
         if (known.isEmpty()) {
             return new Result.Refused(Refusal.UNKNOWN_NODE, 0);
@@ -123,29 +123,29 @@ class NodeRules {
         if (tables.nodes().liveCount() == 1) {
             return new Result.Refused(Refusal.LAST_LIVE_NODE, 0);
         }
-        NodeRecord dead = node.down(applying.logIndex());
+        NodeRecord dead = node.down(context.logIndex());
         tables.nodes().put(dead);
-        applying.events().nodeChanged(dead);
+        context.events().onNodeChanged(dead);
         reassign(
-                applying,
+                context,
                 (group, member) -> member.monitorSlot() == dead.slot()
                         ? MonitorAssignment.choose(
-                                MonitorAssignment.place(group, member.spec()),
+                                MonitorAssignment.memberHash(group, member.spec()),
                                 tables.nodes(),
                                 tables.groups().memberCount())
-                        : AS_BEFORE,
+                        : UNCHANGED,
                 this::withLiveNodes);
         return new Result.Done();
     }
 
-    Result assign(Command.Assign assign, Applying applying) {
+    Result assign(Command.Assign assign, ApplyContext context) {
         for (Command.Assignment assignment : assign.assignments()) {
-            assign(assignment, applying);
+            assign(assignment, context);
         }
         return new Result.Done();
     }
 
-    private void assign(Command.Assignment assignment, Applying applying) {
+    private void assign(Command.Assignment assignment, ApplyContext context) {
         Optional<NodeRecord> to = tables.nodes().find(assignment.to()).filter(NodeRecord::live);
         Optional<GroupState> group = tables.groups().find(assignment.group());
         if (to.isEmpty() || group.isEmpty()) {
@@ -162,16 +162,16 @@ class NodeRules {
                         group.get(),
                         member,
                         member.assignedTo(to.get().slot(), assignment.heard() ? 0 : member.unheardMoves() + 1),
-                        applying));
+                        context));
     }
 
-    Result moveSeats(Command.MoveSeats command, Applying applying) {
-        command.moves().forEach(move -> moveSeat(move, applying));
+    Result moveSeats(Command.MoveSeats command, ApplyContext context) {
+        command.moves().forEach(move -> moveSeat(move, context));
         return new Result.Done();
     }
 
     /** A revoked member keeps its seats, because a new holder would only delay the removal. */
-    private void moveSeat(Command.SeatMove move, Applying applying) {
+    private void moveSeat(Command.SeatMove move, ApplyContext context) {
         Optional<NodeRecord> to = tables.nodes().find(move.to()).filter(NodeRecord::live);
         Optional<GroupState> group = tables.groups().find(move.group());
         if (to.isEmpty() || group.isEmpty() || !Member.THREE_SEATS.contains(move.seat())) {
@@ -186,20 +186,20 @@ class NodeRules {
                         && member.hasSeats()
                         && member.seat(move.seat()).epoch() == move.epoch()
                         && member.seatsAt(slot) == 0)
-                .ifPresent(member -> move(tables, group.get(), member, member.seatedAt(move.seat(), slot), applying));
+                .ifPresent(member -> move(tables, group.get(), member, member.withSeatAt(move.seat(), slot), context));
     }
 
-    static void move(Tables tables, GroupState group, Member before, Member moved, Applying applying) {
+    static void move(Tables tables, GroupState group, Member before, Member moved, ApplyContext context) {
         tables.nodes().addLoad(before.monitorSlot(), -1);
         tables.nodes().addLoad(moved.monitorSlot(), 1);
         group.members().replace(moved);
-        tables.nodes().movedAt(applying.logIndex());
-        applying.events().assigned(group.key(), moved, group.policy());
+        tables.nodes().recordMove(context.logIndex());
+        context.events().onAssigned(group.key(), moved, group.policy());
     }
 
-    /** Chooses the slot of a member's monitor, or {@link #AS_BEFORE}. */
-    private interface Monitors {
-        int of(GroupKey group, Member member);
+    /** Chooses the slot of a member's monitor, or {@link #UNCHANGED}. */
+    private interface MonitorChooser {
+        int choose(GroupKey group, Member member);
     }
 
     /**
@@ -207,20 +207,20 @@ class NodeRules {
      *
      * @param seats returns a member that has three seats with its new ones, or unchanged
      */
-    private void reassign(Applying applying, Monitors monitors, BiFunction<GroupKey, Member, Member> seats) {
+    private void reassign(ApplyContext context, MonitorChooser monitors, BiFunction<GroupKey, Member, Member> seats) {
         for (GroupState group : tables.groups().all()) {
             for (Member member : group.members().toArray()) {
                 Member moved = member.hasSeats()
                         ? seats.apply(group.key(), member)
-                        : at(monitors.of(group.key(), member), member);
+                        : at(monitors.choose(group.key(), member), member);
                 if (moved.assignmentEpoch() != member.assignmentEpoch()) {
-                    move(tables, group, member, moved, applying);
+                    move(tables, group, member, moved, context);
                 }
             }
         }
     }
 
     private static Member at(int slot, Member member) {
-        return slot == AS_BEFORE ? member : member.assignedTo(slot);
+        return slot == UNCHANGED ? member : member.assignedTo(slot);
     }
 }

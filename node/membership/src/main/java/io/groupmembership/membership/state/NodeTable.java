@@ -12,7 +12,7 @@ public final class NodeTable {
     static final int NO_NODE = -1;
 
     private final List<NodeRecord> records = new ArrayList<>();
-    private long[] places = new long[8];
+    private long[] hashes = new long[8];
     private int[] loads = new int[8];
     private int liveCount;
     private long movedIndex = -1;
@@ -26,7 +26,7 @@ public final class NodeTable {
         return movedIndex;
     }
 
-    void movedAt(long logIndex) {
+    void recordMove(long logIndex) {
         movedIndex = Math.max(movedIndex, logIndex);
     }
 
@@ -42,8 +42,8 @@ public final class NodeTable {
         return loads[slot];
     }
 
-    long place(int slot) {
-        return places[slot];
+    long hash(int slot) {
+        return hashes[slot];
     }
 
     String nodeId(int slot) {
@@ -78,13 +78,13 @@ public final class NodeTable {
             records.add(node);
             if (slot == loads.length) {
                 loads = Arrays.copyOf(loads, slot * 2);
-                places = Arrays.copyOf(places, slot * 2);
+                hashes = Arrays.copyOf(hashes, slot * 2);
             }
         } else {
             liveCount -= records.get(slot).live() ? 1 : 0;
             records.set(slot, node);
         }
         liveCount += node.live() ? 1 : 0;
-        places[slot] = HexFormat.fromHexDigitsToLong(node.hashKey(), 0, 16);
+        hashes[slot] = HexFormat.fromHexDigitsToLong(node.hashKey(), 0, 16);
     }
 }

@@ -6,7 +6,7 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -35,7 +35,7 @@ final class PolicyRule {
             return tables.namespaces()
                     .refusalOf(namespace, NamespaceLimit.GROUPS, put.policy().equals(GroupPolicy.DEFAULT) ? 0 : 1);
         }
-        long more = put.policy().seats() == GroupPolicy.Seats.ONE ? 0 : SeatLoad.growth(group, put.policy());
+        long more = put.policy().seats() == GroupPolicy.Seats.ONE ? 0 : SeatHeartbeatBudget.growth(group, put.policy());
         return tables.namespaces()
                 .refusalOf(namespace, NamespaceLimit.HEARTBEATS, more)
                 .or(() -> tables.groups().seatLoad().hasRoomFor(more, put.policy())
@@ -43,46 +43,46 @@ final class PolicyRule {
                         : Optional.of(TOO_MANY_HEARTBEATS));
     }
 
-    Result put(Command.PutPolicy put, Applying applying) {
-        Optional<GroupState> group = tables.groups().getOrNew(put.group(), applying);
+    Result put(Command.PutPolicy put, ApplyContext context) {
+        Optional<GroupState> group = tables.groups().getOrNew(put.group(), context);
         if (group.isEmpty()) {
             return new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS);
         }
         return refusalOf(put).orElseGet(() -> {
-            set(group.get(), put.policy(), applying);
+            set(group.get(), put.policy(), context);
             return new Result.Done();
         });
     }
 
-    private void set(GroupState group, GroupPolicy policy, Applying applying) {
-        tables.groups().enter(group, applying);
+    private void set(GroupState group, GroupPolicy policy, ApplyContext context) {
+        tables.groups().addIfAbsent(group, context);
         GroupPolicy before = group.policy();
         // the default does not count as the group's own policy, so that a group that was reset to it may be dropped to
         // make room for others
         group.setOwnPolicy(Optional.of(policy).filter(own -> !own.equals(GroupPolicy.DEFAULT)));
         // first, because a new monitor counts the earlier leases from this event
-        applying.events().policyChanged(group.key(), policy);
+        context.events().onPolicyChanged(group.key(), policy);
         for (Member member : group.members().toArray()) {
             Member changed = member.withLeaseOf(policy.forMember(member.spec()).leaseMillis());
             if (SeatAssignment.getsSeats(member, policy) == member.hasSeats()) {
                 group.members().replace(changed);
             } else {
                 changed = withOtherSeats(group.key(), changed);
-                NodeRules.move(tables, group, member, changed, applying);
+                NodeRules.move(tables, group, member, changed, context);
             }
             tables.groups().seatLoad().remove(group, member, before);
             tables.groups().seatLoad().add(group, changed, policy);
         }
         if (policy.outlasts() != before.outlasts()) {
-            applying.events()
-                    .concerned(
+            context.events()
+                    .onOwnStateChanged(
                             group.key(),
                             Arrays.stream(group.members().toArray())
                                     .map(Member::incarnation)
                                     .collect(Collectors.toSet()),
-                            tables.numbers().of(applying.logIndex()));
+                            tables.sequence().of(context.logIndex()));
         }
-        group.countIn(tables.namespaces());
+        group.updateUsage(tables.namespaces());
     }
 
     private Member withOtherSeats(GroupKey group, Member member) {

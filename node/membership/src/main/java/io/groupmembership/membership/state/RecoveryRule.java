@@ -6,7 +6,7 @@ import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,10 +28,10 @@ final class RecoveryRule {
             Map.of());
 
     private final Tables tables;
-    private final BatchResults batchResults;
-    private final RequestResults requestResults;
+    private final BatchResultCache batchResults;
+    private final RequestResultCache requestResults;
 
-    RecoveryRule(Tables tables, BatchResults batchResults, RequestResults requestResults) {
+    RecoveryRule(Tables tables, BatchResultCache batchResults, RequestResultCache requestResults) {
         this.tables = tables;
         this.batchResults = batchResults;
         this.requestResults = requestResults;
@@ -49,21 +49,21 @@ final class RecoveryRule {
      *   <li>The other members stay, because nothing would join them again. They get new orders, in the same sequence.
      * </ol>
      */
-    Result recover(Command.Recover recover, Applying applying) {
-        if (recover.recoveryEpoch() <= tables.numbers().recoveryEpoch()) {
+    Result recover(Command.Recover recover, ApplyContext context) {
+        if (recover.recoveryEpoch() <= tables.sequence().recoveryEpoch()) {
             return new Result.Done();
         }
-        tables.numbers().begin(recover.recoveryEpoch());
-        long floor = tables.numbers().of(0);
+        tables.sequence().beginEpoch(recover.recoveryEpoch());
+        long floor = tables.sequence().of(0);
         tables.groups().raiseViewFloor(floor);
         tables.store().raiseVersions(floor);
         tables.history().forgetAll(floor);
-        tables.keyHistory().forgetUpTo(tables.numbers().of(applying.logIndex()));
-        batchResults.forgetAll();
+        tables.keyHistory().forgetUpTo(tables.sequence().of(context.logIndex()));
+        batchResults.clear();
         requestResults.forgetUnproven(recover.renewsTokens() ? 0 : recover.provenIncarnation());
         for (GroupState group : tables.groups().all()) {
             group.raiseView(floor);
-            NextView next = new NextView(tables, group, applying);
+            ViewBuilder next = new ViewBuilder(tables, group, context);
             List<Member> renewed = new ArrayList<>();
             for (Member member : group.members().toArray()) {
                 if (Math.max(member.incarnation(), member.leadOrder()) > recover.provenIncarnation()) {
@@ -77,11 +77,11 @@ final class RecoveryRule {
             renewed.sort(Comparator.comparingLong(Member::leadOrder));
             for (Member member : renewed) {
                 next.amend(member.leading(
-                        member.eligibility().inOrder(tables.numbers().nextIncarnation())));
+                        member.eligibility().withOrder(tables.sequence().nextIncarnation())));
             }
             next.install();
         }
-        applying.events().recovered();
+        context.events().onRecovered();
         return new Result.Done();
     }
 }

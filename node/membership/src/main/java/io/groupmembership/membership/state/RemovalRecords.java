@@ -22,19 +22,19 @@ final class RemovalRecords {
 
     private record Id(GroupKey group, String memberId) {}
 
-    private record Life(Id id, Optional<UUID> instance) {}
+    private record InstanceId(Id id, Optional<UUID> instance) {}
 
-    private final Map<Life, RemovalRecord> records = new LinkedHashMap<>();
+    private final Map<InstanceId, RemovalRecord> records = new LinkedHashMap<>();
     private final Map<Id, RemovalRecord> latest = new HashMap<>();
     private int items;
 
     void add(RemovalRecord removal) {
         Id id = new Id(removal.group(), removal.memberId());
-        Life life = new Life(id, removal.instance());
-        RemovalRecord before = records.remove(life);
-        items += removal.evidence().items()
-                - (before == null ? 0 : before.evidence().items());
-        records.put(life, removal);
+        InstanceId instanceId = new InstanceId(id, removal.instance());
+        RemovalRecord before = records.remove(instanceId);
+        items += removal.evidence().itemCount()
+                - (before == null ? 0 : before.evidence().itemCount());
+        records.put(instanceId, removal);
         latest.put(id, removal);
         while (records.size() > MAX_RECORDS || (items > MAX_ITEMS && records.size() > 1)) {
             forgetOldest();
@@ -42,10 +42,10 @@ final class RemovalRecords {
     }
 
     private void forgetOldest() {
-        Life oldest = records.keySet().iterator().next();
+        InstanceId oldest = records.keySet().iterator().next();
         RemovalRecord gone = records.remove(oldest);
         if (gone != null) {
-            items -= gone.evidence().items();
+            items -= gone.evidence().itemCount();
             latest.remove(oldest.id(), gone);
         }
     }
@@ -57,7 +57,7 @@ final class RemovalRecords {
 
     /** The removal of this instance. */
     Optional<RemovalRecord> find(GroupKey group, String memberId, Optional<UUID> instance) {
-        return Optional.ofNullable(records.get(new Life(new Id(group, memberId), instance)));
+        return Optional.ofNullable(records.get(new InstanceId(new Id(group, memberId), instance)));
     }
 
     /** All records, the oldest first. */

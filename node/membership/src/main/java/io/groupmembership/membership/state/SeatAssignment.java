@@ -26,9 +26,9 @@ final class SeatAssignment {
     static Member seat(GroupKey group, Member member, int epoch, NodeTable nodes) {
         List<Member.Seat> seats = new ArrayList<>();
         while (seats.size() < Member.THREE_SEATS.size()) {
-            seats.add(new Member.Seat(choose(MonitorAssignment.place(group, member.spec()), seats, nodes), epoch));
+            seats.add(new Member.Seat(choose(MonitorAssignment.memberHash(group, member.spec()), seats, nodes), epoch));
         }
-        return member.seated(seats);
+        return member.withSeats(seats);
     }
 
     /** Moves the seats that have no live node. */
@@ -37,8 +37,8 @@ final class SeatAssignment {
         for (int number : Member.THREE_SEATS) {
             int slot = member.seat(number).slot();
             if (slot == NodeTable.NO_NODE || !nodes.isLive(slot)) {
-                moved = moved.seatedAt(
-                        number, choose(MonitorAssignment.place(group, member.spec()), moved.seats(), nodes));
+                moved = moved.withSeatAt(
+                        number, choose(MonitorAssignment.memberHash(group, member.spec()), moved.seats(), nodes));
             }
         }
         return moved;
@@ -50,7 +50,7 @@ final class SeatAssignment {
                 .filter(number -> member.seatsAt(slot) == 0
                         && member.seatsAt(member.seat(number).slot()) > 1)
                 .max(Comparator.comparingInt(number -> member.seat(number).epoch()))
-                .map(number -> member.seatedAt(number, slot))
+                .map(number -> member.withSeatAt(number, slot))
                 .orElse(member);
     }
 
@@ -59,13 +59,13 @@ final class SeatAssignment {
         Member renewed = member;
         for (int number : Member.THREE_SEATS) {
             if (member.seat(number).slot() == slot) {
-                renewed = renewed.seatedAt(number, slot);
+                renewed = renewed.withSeatAt(number, slot);
             }
         }
         return renewed;
     }
 
-    private static int choose(long place, List<Member.Seat> seats, NodeTable nodes) {
+    private static int choose(long memberHash, List<Member.Seat> seats, NodeTable nodes) {
         int best = NodeTable.NO_NODE;
         long fewest = Long.MAX_VALUE;
         for (int slot = 0; slot < nodes.slots(); slot++) {
@@ -73,7 +73,7 @@ final class SeatAssignment {
             if (held >= 0
                     && (held < fewest
                             || (held == fewest
-                                    && MonitorAssignment.prefers(place, nodes.place(slot), nodes.place(best))))) {
+                                    && MonitorAssignment.prefers(memberHash, nodes.hash(slot), nodes.hash(best))))) {
                 best = slot;
                 fewest = held;
             }

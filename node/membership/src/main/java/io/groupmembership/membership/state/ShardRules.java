@@ -4,7 +4,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * How a command changes a group's shards.
  *
  * <p>The rule: only a free shard is granted, and always with a new token. A shard becomes free if its owner releases it
- * with its present token, or is removed ({@link NextView#remove}). Who should get which shard is decided outside the
+ * with its present token, or is removed ({@link ViewBuilder#remove}). Who should get which shard is decided outside the
  * log, so a wrong plan costs balance, but never gives a shard two owners.
  */
 class ShardRules {
@@ -27,16 +27,16 @@ class ShardRules {
         this.tables = tables;
     }
 
-    Result put(Command.PutShards put, Applying applying) {
+    Result put(Command.PutShards put, ApplyContext context) {
         return resultIfUnchanged(put).orElseGet(() -> {
-            Optional<GroupState> group = tables.groups().getOrNew(put.group(), applying);
+            Optional<GroupState> group = tables.groups().getOrNew(put.group(), context);
             if (group.isEmpty()) {
                 return new Result.Refused(Refusal.TOO_MANY_GROUPS, Limits.GROUPS);
             }
-            tables.groups().enter(group.get(), applying);
+            tables.groups().addIfAbsent(group.get(), context);
             group.get().shardsOrNew().setNextCount(put.count());
-            group.get().settleShards(applying, tables.numbers());
-            group.get().countIn(tables.namespaces());
+            group.get().publishShardChanges(context, tables.sequence());
+            group.get().updateUsage(tables.namespaces());
             return DONE;
         });
     }
@@ -75,36 +75,36 @@ class ShardRules {
         return put.count() == before ? Optional.of(DONE) : Optional.empty();
     }
 
-    Result move(Command.MoveShards command, Applying applying) {
+    Result move(Command.MoveShards command, ApplyContext context) {
         GroupState group = tables.groups().get(command.group());
         ShardState shards = group == null ? null : group.shards();
         if (group == null || shards == null || shards.isResizing()) {
             return DONE;
         }
         long token = nextToken();
-        for (Command.Move move : command.moves()) {
-            if (takes(group, shards, move.heir())) {
+        for (Command.ShardMove move : command.moves()) {
+            if (acceptsShards(group, shards, move.transferee())) {
                 move.shards().stream()
                         .filter(shard -> shard < shards.count())
-                        .forEach(shard -> move(shards, shard, move.heir(), token));
+                        .forEach(shard -> move(shards, shard, move.transferee(), token));
             }
         }
-        group.settleShards(applying, tables.numbers());
+        group.publishShardChanges(context, tables.sequence());
         return DONE;
     }
 
     /** A recalled shard may go back to its owner, but only by a release, because its agent may have retired it. */
-    void move(ShardState shards, int shard, long heir, long token) {
+    void move(ShardState shards, int shard, long transferee, long token) {
         if (shards.owner(shard) == 0) {
-            if (shards.hasRoom(heir)) {
-                shards.grant(shard, heir, token);
+            if (shards.hasRoom(transferee)) {
+                shards.grant(shard, transferee, token);
             }
-        } else if (shards.owner(shard) != heir || shards.heir(shard) != 0) {
-            shards.recall(shard, heir);
+        } else if (shards.owner(shard) != transferee || shards.transferee(shard) != 0) {
+            shards.recall(shard, transferee);
         }
     }
 
-    boolean takes(GroupState group, ShardState shards, long incarnation) {
+    boolean acceptsShards(GroupState group, ShardState shards, long incarnation) {
         return shards.capacity(incarnation) > 0
                 && group.members()
                         .byIncarnation(incarnation)
@@ -114,10 +114,10 @@ class ShardRules {
 
     /** From the counter of incarnations, so tokens also grow across counts, deletions and recoveries. */
     long nextToken() {
-        return tables.numbers().nextIncarnation();
+        return tables.sequence().nextIncarnation();
     }
 
-    Result report(Command.ReportShards report, Applying applying) {
+    Result report(Command.ReportShards report, ApplyContext context) {
         return refusalOf(report).orElseGet(() -> {
             GroupState group = tables.groups().find(report.group()).orElseThrow();
             ShardState shards = group.shardsOrNew();
@@ -125,22 +125,22 @@ class ShardRules {
             report.failures().ifPresent(failures -> shards.setFailures(report.incarnation(), failures));
             long token = report.released().isEmpty() ? 0 : nextToken();
             for (Grant grant : report.released()) {
-                if (isPresent(shards, grant) && shards.owner(grant.shard()) == report.incarnation()) {
-                    long heir = shards.heir(grant.shard());
+                if (isCurrent(shards, grant) && shards.owner(grant.shard()) == report.incarnation()) {
+                    long transferee = shards.transferee(grant.shard());
                     shards.free(grant.shard());
-                    if (!shards.isResizing() && takes(group, shards, heir)) {
-                        move(shards, grant.shard(), heir, token);
+                    if (!shards.isResizing() && acceptsShards(group, shards, transferee)) {
+                        move(shards, grant.shard(), transferee, token);
                     }
                 }
             }
-            group.settleShards(applying, tables.numbers());
-            group.countIn(tables.namespaces());
+            group.publishShardChanges(context, tables.sequence());
+            group.updateUsage(tables.namespaces());
             return DONE;
         });
     }
 
-    boolean isPresent(ShardState shards, Grant grant) {
-        return shards.isPresent(grant);
+    boolean isCurrent(ShardState shards, Grant grant) {
+        return shards.isCurrent(grant);
     }
 
     Optional<Result> refusalOf(Command.ReportShards report) {

@@ -36,12 +36,12 @@ final class ShardState {
     private final TreeMap<Long, Taker> takers = new TreeMap<>();
     private long[] owners = {};
     private long[] tokens = {};
-    private long[] heirs = {};
+    private long[] transferees = {};
     private int[] next = {};
     private int[] previous = {};
     private int nextCount;
     private int owned;
-    private int withHeir;
+    private int recalledCount;
     private long failures;
     private long movedAtMillis;
 
@@ -69,11 +69,11 @@ final class ShardState {
         return owners[shard];
     }
 
-    long heir(int shard) {
-        return heirs[shard];
+    long transferee(int shard) {
+        return transferees[shard];
     }
 
-    boolean isPresent(Grant grant) {
+    boolean isCurrent(Grant grant) {
         return grant.shard() < count() && owners[grant.shard()] != 0 && tokens[grant.shard()] == grant.token();
     }
 
@@ -128,9 +128,9 @@ final class ShardState {
         changed.add(incarnation);
     }
 
-    void recall(int shard, long heir) {
-        withHeir += heirs[shard] == 0 ? 1 : 0;
-        heirs[shard] = heir;
+    void recall(int shard, long transferee) {
+        recalledCount += transferees[shard] == 0 ? 1 : 0;
+        transferees[shard] = transferee;
         changed.add(owners[shard]);
     }
 
@@ -145,9 +145,9 @@ final class ShardState {
         if (next[shard] != END) {
             previous[next[shard]] = previous[shard];
         }
-        withHeir -= heirs[shard] == 0 ? 0 : 1;
+        recalledCount -= transferees[shard] == 0 ? 0 : 1;
         owners[shard] = 0;
-        heirs[shard] = 0;
+        transferees[shard] = 0;
         taker.held--;
         owned--;
         touch(owner);
@@ -174,7 +174,7 @@ final class ShardState {
     }
 
     /** Call this at the end of a command. Returns the members whose lists have changed. */
-    Set<Long> settle(long atMillis) {
+    Set<Long> finishChanges(long atMillis) {
         if (isResizing() && owned == 0) {
             allocate(nextCount);
             changed.addAll(takers.keySet());
@@ -188,7 +188,7 @@ final class ShardState {
     private void allocate(int count) {
         owners = new long[count];
         tokens = new long[count];
-        heirs = new long[count];
+        transferees = new long[count];
         next = new int[count];
         previous = new int[count];
     }
@@ -200,7 +200,7 @@ final class ShardState {
         List<Grant> kept = new ArrayList<>();
         List<Grant> recalled = new ArrayList<>();
         for (int shard = taker.first; shard != END; shard = next[shard]) {
-            (heirs[shard] != 0 || isResizing() ? recalled : kept).add(new Grant(shard, tokens[shard]));
+            (transferees[shard] != 0 || isResizing() ? recalled : kept).add(new Grant(shard, tokens[shard]));
         }
         kept.sort(Comparator.comparingInt(Grant::shard));
         recalled.sort(Comparator.comparingInt(Grant::shard));
@@ -224,14 +224,14 @@ final class ShardState {
                 count(),
                 nextCount,
                 owned,
-                isResizing() ? owned : withHeir,
+                isResizing() ? owned : recalledCount,
                 all,
                 movedAtMillis,
-                group.policy().slowest().leaseMillis());
+                group.policy().singleSeatFallback().leaseMillis());
     }
 
     ShardMap map(GroupState group) {
-        return new ShardMap(summary(group), owners.clone(), heirs.clone());
+        return new ShardMap(summary(group), owners.clone(), transferees.clone());
     }
 
     // ---- for the snapshot
@@ -247,7 +247,7 @@ final class ShardState {
         for (int shard = 0; shard < count(); shard++) {
             out.putBoolean(owners[shard] != 0);
             if (owners[shard] != 0) {
-                out.putLong(owners[shard]).putLong(tokens[shard]).putLong(heirs[shard]);
+                out.putLong(owners[shard]).putLong(tokens[shard]).putLong(transferees[shard]);
             }
         }
     }
@@ -267,9 +267,9 @@ final class ShardState {
         for (int shard = 0; shard < state.count(); shard++) {
             if (in.getBoolean()) {
                 state.grant(shard, in.getLong(), in.getLong());
-                long heir = in.getLong();
-                if (heir != 0) {
-                    state.recall(shard, heir);
+                long transferee = in.getLong();
+                if (transferee != 0) {
+                    state.recall(shard, transferee);
                 }
             }
         }

@@ -1,9 +1,9 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Term;
+import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
@@ -20,13 +20,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has led each group: at most {@value #MAX_OF_A_GROUP} terms of a group, and {@value #MAX_TERMS} in all. The group
+ * Who has led each group: at most {@value #MAX_PER_GROUP} terms of a group, and {@value #MAX_TERMS} in all. The group
  * with the most terms loses its oldest, so a group whose leader changes all the time can't push out those of others.
  *
  * <p>The record is kept only from format level 8 on, because older nodes must arrive at the same state.
  */
 final class TermTable {
-    static final int MAX_OF_A_GROUP = 1_000;
+    static final int MAX_PER_GROUP = 1_000;
 
     /** At least two for each possible group, so that none loses its present term. */
     static final int MAX_TERMS = 20_000;
@@ -35,23 +35,23 @@ final class TermTable {
 
     private record Length(int terms, GroupKey group) {}
 
-    private final Map<GroupKey, ArrayDeque<Term>> byGroup = new HashMap<>();
+    private final Map<GroupKey, ArrayDeque<LeaderTerm>> byGroup = new HashMap<>();
     private final TreeSet<Length> lengths =
             new TreeSet<>(Comparator.comparingInt(Length::terms).thenComparing(Length::group));
     private int size;
-    private boolean kept;
+    private boolean enabled;
 
-    boolean isKept() {
-        return kept;
+    boolean isEnabled() {
+        return enabled;
     }
 
-    void keep() {
-        kept = true;
+    void enable() {
+        enabled = true;
     }
 
     /** Begins the record of a group that has had a leader for some time. */
     void begin(GroupState group, long atMillis) {
-        group.leads().ifPresent(leader -> add(group.key(), term(leader, Term.EARLIER, atMillis)));
+        group.leader().ifPresent(leader -> add(group.key(), term(leader, LeaderTerm.EARLIER, atMillis)));
     }
 
     /**
@@ -61,21 +61,21 @@ final class TermTable {
      * @param amendments what it has done to others, by incarnation
      * @return whether the leader or its token is another one
      */
-    boolean follow(GroupState group, List<ViewChange.Left> left, Map<Long, Happening> amendments) {
-        Member leader = group.leads().orElse(null);
-        Term last = last(group.key());
-        Term present = last == null || last.end() != null ? null : last;
+    boolean recordView(GroupState group, List<ViewChange.Left> left, Map<Long, MemberChangeType> amendments) {
+        Member leader = group.leader().orElse(null);
+        LeaderTerm last = last(group.key());
+        LeaderTerm present = last == null || last.end() != null ? null : last;
         if (present == null ? leader == null : leader != null && leader.leadOrder() == present.token()) {
             return false;
         }
         if (present != null) {
-            boolean wasAsked = amendments.get(present.incarnation()) == Happening.HANDED_OVER;
-            end(group, wasAsked ? Happening.HANDED_OVER : reason(group, present, left));
+            boolean wasAsked = amendments.get(present.incarnation()) == MemberChangeType.HANDED_OVER;
+            end(group, wasAsked ? MemberChangeType.HANDED_OVER : reason(group, present, left));
         }
         if (leader != null) {
             long earliest = Optional.ofNullable(last(group.key()))
-                    .map(Term::end)
-                    .map(Term.End::atMillis)
+                    .map(LeaderTerm::end)
+                    .map(LeaderTerm.End::atMillis)
                     .orElse(Long.MIN_VALUE);
             add(group.key(), term(leader, group.view(), Math.max(earliest, group.changedAtMillis())));
         }
@@ -83,48 +83,48 @@ final class TermTable {
     }
 
     /** Ends the group's present term, if it has one, with its latest view. */
-    void end(GroupState group, Happening reason) {
-        ArrayDeque<Term> terms = byGroup.get(group.key());
+    void end(GroupState group, MemberChangeType reason) {
+        ArrayDeque<LeaderTerm> terms = byGroup.get(group.key());
         if (terms != null && terms.getLast().end() == null) {
             terms.addLast(terms.removeLast().ended(group.view(), group.changedAtMillis(), reason));
         }
     }
 
-    private static Happening reason(GroupState group, Term term, List<ViewChange.Left> left) {
+    private static MemberChangeType reason(GroupState group, LeaderTerm term, List<ViewChange.Left> left) {
         Member member = group.members().byIncarnation(term.incarnation()).orElse(null);
         if (member == null) {
             return left.stream()
                     .filter(gone -> gone.member().incarnation() == term.incarnation())
-                    .map(gone -> Happening.of(gone.reason()))
+                    .map(gone -> MemberChangeType.of(gone.reason()))
                     .findFirst()
-                    .orElse(Happening.LEFT);
+                    .orElse(MemberChangeType.LEFT);
         }
         if (member.isHeldBack()) {
-            return member.eligibility().drained() ? Happening.DRAINED : Happening.NOT_READY;
+            return member.eligibility().drained() ? MemberChangeType.DRAINED : MemberChangeType.NOT_READY;
         }
         return member.leadOrder() >> Limits.EPOCH_SHIFT > term.token() >> Limits.EPOCH_SHIFT
-                ? Happening.RECOVERED
-                : Happening.GAVE_UP;
+                ? MemberChangeType.RECOVERED
+                : MemberChangeType.GAVE_UP;
     }
 
-    private static Term term(Member leader, long view, long sinceMillis) {
-        return new Term(leader.memberId(), leader.incarnation(), leader.leadOrder(), view, sinceMillis, null);
+    private static LeaderTerm term(Member leader, long view, long sinceMillis) {
+        return new LeaderTerm(leader.memberId(), leader.incarnation(), leader.leadOrder(), view, sinceMillis, null);
     }
 
-    private @Nullable Term last(GroupKey group) {
-        ArrayDeque<Term> terms = byGroup.get(group);
+    private @Nullable LeaderTerm last(GroupKey group) {
+        ArrayDeque<LeaderTerm> terms = byGroup.get(group);
         return terms == null ? null : terms.getLast();
     }
 
     /** Adds the group's newest term. */
-    void add(GroupKey group, Term term) {
-        ArrayDeque<Term> terms = byGroup.computeIfAbsent(group, _ -> new ArrayDeque<>(1));
+    void add(GroupKey group, LeaderTerm term) {
+        ArrayDeque<LeaderTerm> terms = byGroup.computeIfAbsent(group, _ -> new ArrayDeque<>(1));
         terms.addLast(term);
         count(group, terms.size() - 1, terms.size());
-        if (terms.size() > MAX_OF_A_GROUP || size > MAX_TERMS) {
+        if (terms.size() > MAX_PER_GROUP || size > MAX_TERMS) {
             Length longest = lengths.last();
             // a copy, because a deque never shrinks
-            ArrayDeque<Term> shortened = new ArrayDeque<>(Objects.requireNonNull(byGroup.get(longest.group())));
+            ArrayDeque<LeaderTerm> shortened = new ArrayDeque<>(Objects.requireNonNull(byGroup.get(longest.group())));
             shortened.removeFirst();
             byGroup.put(longest.group(), shortened);
             count(longest.group(), longest.terms(), shortened.size());
@@ -132,7 +132,7 @@ final class TermTable {
     }
 
     void forget(GroupKey group) {
-        ArrayDeque<Term> terms = byGroup.remove(group);
+        ArrayDeque<LeaderTerm> terms = byGroup.remove(group);
         count(group, terms == null ? 0 : terms.size(), 0);
     }
 
@@ -145,21 +145,21 @@ final class TermTable {
     }
 
     /** The oldest first. */
-    List<Term> of(GroupKey group) {
-        ArrayDeque<Term> terms = byGroup.get(group);
+    List<LeaderTerm> of(GroupKey group) {
+        ArrayDeque<LeaderTerm> terms = byGroup.get(group);
         return terms == null ? List.of() : List.copyOf(terms);
     }
 
     void write(WireWriter out, GroupKey group) {
-        List<Term> terms = of(group);
+        List<LeaderTerm> terms = of(group);
         out.putSize(terms.size());
-        for (Term term : terms) {
+        for (LeaderTerm term : terms) {
             out.putString(term.memberId())
                     .putLong(term.incarnation())
                     .putLong(term.token())
                     .putLong(term.view())
                     .putLong(term.sinceMillis());
-            Term.End end = term.end();
+            LeaderTerm.End end = term.end();
             out.putBoolean(end != null);
             if (end != null) {
                 out.putLong(end.view())
@@ -170,24 +170,26 @@ final class TermTable {
     }
 
     void read(WireReader in, GroupKey group) {
-        for (int left = in.getSize(MAX_OF_A_GROUP); left > 0; left--) {
+        for (int left = in.getSize(MAX_PER_GROUP); left > 0; left--) {
             add(
                     group,
-                    new Term(
+                    new LeaderTerm(
                             in.getString(ID_BYTES),
                             in.getLong(),
                             in.getLong(),
                             in.getLong(),
                             in.getLong(),
-                            in.getBoolean() ? new Term.End(in.getLong(), in.getLong(), readHappening(in)) : null));
+                            in.getBoolean()
+                                    ? new LeaderTerm.End(in.getLong(), in.getLong(), readChangeType(in))
+                                    : null));
         }
     }
 
-    static Happening readHappening(WireReader in) {
+    static MemberChangeType readChangeType(WireReader in) {
         int ordinal = in.getByte();
-        if (ordinal >= Happening.values().length) {
+        if (ordinal >= MemberChangeType.values().length) {
             throw new CorruptDataException("unknown kind of change: " + ordinal);
         }
-        return Happening.values()[ordinal];
+        return MemberChangeType.values()[ordinal];
     }
 }

@@ -34,7 +34,7 @@ public final class WireReader {
     }
 
     public int getByte() {
-        need(1);
+        require(1);
         return buffer[position++] & 0xFF;
     }
 
@@ -47,14 +47,14 @@ public final class WireReader {
     }
 
     public long getLong() {
-        need(8);
+        require(8);
         long value = (long) LONG.get(buffer, position);
         position += 8;
         return value;
     }
 
-    /** Reads a size of at most {@code most}. */
-    public int getSize(int most) {
+    /** Reads a size of at most {@code max}. */
+    public int getSize(int max) {
         long value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
             int next = getByte();
@@ -63,8 +63,8 @@ public final class WireReader {
                 if (next == 0 && shift > 0) {
                     throw new CorruptDataException("a size is encoded in more bytes than needed");
                 }
-                if (value > most) {
-                    throw new CorruptDataException("a size of " + value + " exceeds the limit of " + most);
+                if (value > max) {
+                    throw new CorruptDataException("a size of " + value + " exceeds the limit of " + max);
                 }
                 return (int) value;
             }
@@ -72,15 +72,15 @@ public final class WireReader {
         throw new CorruptDataException("a size does not end");
     }
 
-    public byte[] getBytes(int most) {
-        int count = getSize(most);
+    public byte[] getBytes(int max) {
+        int count = getSize(max);
         if (stream == null && count > limit - position) {
             throw new CorruptDataException("the data ends within a value of " + count + " bytes");
         }
         byte[] bytes = new byte[count];
         int done = 0;
         while (done < count) {
-            need(1);
+            require(1);
             int step = Math.min(count - done, limit - position);
             System.arraycopy(buffer, position, bytes, done, step);
             position += step;
@@ -90,16 +90,16 @@ public final class WireReader {
     }
 
     /** Skips what {@link #getBytes} would read from memory. */
-    public void skipBytes(int most) {
-        int count = getSize(most);
+    public void skipBytes(int max) {
+        int count = getSize(max);
         if (count > limit - position) {
             throw new CorruptDataException("the data ends within a value of " + count + " bytes");
         }
         position += count;
     }
 
-    public String getString(int mostBytes) {
-        return new String(getBytes(mostBytes), StandardCharsets.UTF_8);
+    public String getString(int maxBytes) {
+        return new String(getBytes(maxBytes), StandardCharsets.UTF_8);
     }
 
     /** How many bytes of an array were read. */
@@ -112,7 +112,7 @@ public final class WireReader {
         return position == limit && (stream == null || !refill());
     }
 
-    private void need(int bytes) {
+    private void require(int bytes) {
         if (limit - position >= bytes) {
             return;
         }

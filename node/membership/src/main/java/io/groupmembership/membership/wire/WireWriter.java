@@ -67,21 +67,21 @@ public final class WireWriter {
     }
 
     /** Writes a size within the reader's limit: larger data must not get into a log. */
-    public WireWriter putSize(int value, int most) {
-        if (value > most) {
-            throw new IllegalArgumentException("a size of " + value + " exceeds the limit of " + most);
+    public WireWriter putSize(int value, int max) {
+        if (value > max) {
+            throw new IllegalArgumentException("a size of " + value + " exceeds the limit of " + max);
         }
         return putSize(value);
     }
 
-    public WireWriter putBytes(byte[] bytes, int most) {
-        putSize(bytes.length, most);
+    public WireWriter putBytes(byte[] bytes, int max) {
+        putSize(bytes.length, max);
         return putRaw(bytes, 0, bytes.length);
     }
 
     /** Writes a text within the reader's limit, in bytes of UTF-8. */
-    public WireWriter putString(String text, int mostBytes) {
-        return putBytes(text.getBytes(StandardCharsets.UTF_8), mostBytes);
+    public WireWriter putString(String text, int maxBytes) {
+        return putBytes(text.getBytes(StandardCharsets.UTF_8), maxBytes);
     }
 
     public WireWriter putBytes(byte[] bytes) {

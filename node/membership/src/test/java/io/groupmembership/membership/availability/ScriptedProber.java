@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Answers as a test has said, and at once unless the test holds the answers back. */
-public final class ScriptedProber implements Prober {
+public final class ScriptedProber implements AvailabilityProber {
 
     public final Map<String, Availability> answers = new HashMap<>();
     public final Set<String> reported = new HashSet<>();
@@ -21,8 +21,8 @@ public final class ScriptedProber implements Prober {
     public boolean isHolding;
     private final List<Runnable> held = new ArrayList<>();
 
-    public HeirCheck heirCheck() {
-        return new HeirCheck(new GroupKey("default", "any"), this, () -> GroupPolicy.DEFAULT);
+    public TransfereeCheck transfereeCheck() {
+        return new TransfereeCheck(new GroupKey("default", "any"), this, () -> GroupPolicy.DEFAULT);
     }
 
     @Override

@@ -37,8 +37,8 @@ class ClusterTimingTest {
         GroupPolicy policy = new GroupPolicy(intervalMillis, misses, 1_000);
 
         // then
-        assertThat(ClusterTiming.USUAL.refuses(policy).isPresent()).isEqualTo(refusedByUsual);
-        assertThat(ClusterTiming.FAST.refuses(policy).isPresent()).isEqualTo(refusedByFast);
+        assertThat(ClusterTiming.DEFAULT.refusalReason(policy).isPresent()).isEqualTo(refusedByUsual);
+        assertThat(ClusterTiming.FAST.refusalReason(policy).isPresent()).isEqualTo(refusedByFast);
     }
 
     @ParameterizedTest
@@ -46,8 +46,8 @@ class ClusterTimingTest {
     void theRefusalSaysHowMuchOfTheLeaseIsLeftForATakeover(
             long intervalMillis, int misses, String lease, String believed, String left) {
         // when
-        String refusal = ClusterTiming.USUAL
-                .refuses(new GroupPolicy(intervalMillis, misses, 1_000))
+        String refusal = ClusterTiming.DEFAULT
+                .refusalReason(new GroupPolicy(intervalMillis, misses, 1_000))
                 .orElseThrow();
 
         // then

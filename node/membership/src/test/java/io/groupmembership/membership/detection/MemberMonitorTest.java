@@ -20,7 +20,7 @@ class MemberMonitorTest {
     private static final long SECOND = 1_000_000_000;
     private static final GroupPolicy POLICY = new GroupPolicy(5_000, 3, 1_000);
 
-    private MemberMonitor watch = watch(HeartbeatMode.UDP, Optional.of(new UUID(0, 1)));
+    private MemberMonitor memberMonitor = watch(HeartbeatMode.UDP, Optional.of(new UUID(0, 1)));
     private long acks;
 
     private static MemberMonitor watch(HeartbeatMode mode, Optional<UUID> instance) {
@@ -33,19 +33,19 @@ class MemberMonitorTest {
     /** The seconds at which it pings, until then; each ping is acked at once. */
     private List<Long> pingsUntil(long seconds) {
         List<Long> pings = new ArrayList<>();
-        while (watch.dueNanos() <= seconds * SECOND) {
-            long nowNanos = watch.dueNanos();
-            if ((watch.turn(nowNanos, false) & MemberMonitor.PING) != 0) {
+        while (memberMonitor.dueNanos() <= seconds * SECOND) {
+            long nowNanos = memberMonitor.dueNanos();
+            if ((memberMonitor.tick(nowNanos, false) & MemberMonitor.PING) != 0) {
                 pings.add(nowNanos / SECOND);
-                assertThat(watch.acked(1, ++acks, 0, nowNanos)).isTrue();
+                assertThat(memberMonitor.acceptAck(1, ++acks, 0, nowNanos)).isTrue();
             }
         }
         return pings;
     }
 
     private void mayNotPingUntil(long seconds) {
-        while (watch.dueNanos() <= seconds * SECOND) {
-            watch.idle(watch.dueNanos());
+        while (memberMonitor.dueNanos() <= seconds * SECOND) {
+            memberMonitor.idle(memberMonitor.dueNanos());
         }
     }
 
@@ -56,9 +56,9 @@ class MemberMonitorTest {
 
     @Test
     void aMemberWithoutAnAgentGetsItsFirstPingInItsFirstRound() {
-        watch = watch(HeartbeatMode.TCP, Optional.empty());
+        memberMonitor = watch(HeartbeatMode.TCP, Optional.empty());
 
-        assertThat(watch.turn(0, false)).isZero();
+        assertThat(memberMonitor.tick(0, false)).isZero();
         assertThat(pingsUntil(20)).containsExactly(2L, 7L, 12L, 17L);
     }
 
@@ -69,7 +69,7 @@ class MemberMonitorTest {
         mayNotPingUntil(63);
 
         assertThat(pingsUntil(80)).containsExactly(64L, 67L, 72L, 77L);
-        assertThat(watch.missed()).isZero();
+        assertThat(memberMonitor.missedRounds()).isZero();
     }
 
     /** A node that was paused comes to all of its members at one instant: they must not be pinged in one burst for ever. */
@@ -77,9 +77,9 @@ class MemberMonitorTest {
     void afterAPauseItKeepsItsPhaseToo() {
         assertThat(pingsUntil(10)).containsExactly(0L, 2L, 7L);
 
-        watch.idle(65 * SECOND + SECOND / 2);
+        memberMonitor.idle(65 * SECOND + SECOND / 2);
 
-        assertThat(watch.dueNanos()).isEqualTo(66 * SECOND + SECOND / 2);
+        assertThat(memberMonitor.dueNanos()).isEqualTo(66 * SECOND + SECOND / 2);
         assertThat(pingsUntil(80)).containsExactly(66L, 67L, 72L, 77L);
     }
 }

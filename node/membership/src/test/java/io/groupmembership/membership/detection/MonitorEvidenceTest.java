@@ -14,23 +14,23 @@ class MonitorEvidenceTest {
     private final MonitorTranscript node = new MonitorTranscript();
 
     private Evidence evidence(int number) {
-        return node.monitor.evidence(node.watch(number), node.nowNanos(), Map.of("lateMillis", 3L));
+        return node.monitor.evidence(node.monitorOf(number), node.nowNanos(), Map.of("lateMillis", 3L));
     }
 
     @Test
     void aCrashIsShownByUnansweredRoundsAndByWhatTheOthersFound() {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.watches(MonitorTranscript.member(2));
-        node.until(8_000);
-        node.falls(1);
-        node.until(20_000);
-        node.finds("node-3", 1, false);
-        node.until(20_500);
-        node.finds("node-1", 1, true);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.startMonitoring(MonitorTranscript.member(2));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
+        node.runUntil(20_000);
+        node.peerReports("node-3", 1, false);
+        node.runUntil(20_500);
+        node.peerReports("node-1", 1, true);
 
         // when
-        node.until(22_100);
+        node.runUntil(22_100);
 
         // then
         assertThat(evidence(1))
@@ -54,14 +54,14 @@ class MonitorEvidenceTest {
     @Test
     void aMemberWithoutAnAgentIsProbedOnlyByConnections() {
         // given
-        node.watches(MonitorTranscript.withoutAgent(1));
-        node.until(8_000);
-        node.falls(1);
-        node.until(20_000);
+        node.startMonitoring(MonitorTranscript.withoutAgent(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
+        node.runUntil(20_000);
 
         // when
-        node.finds("node-3", 1, false);
-        node.until(20_500);
+        node.peerReports("node-3", 1, false);
+        node.runUntil(20_500);
 
         // then
         assertThat(evidence(1).probes()).extracting(Probe::path).containsExactly("tcp", "tcp");
@@ -70,10 +70,10 @@ class MonitorEvidenceTest {
     @Test
     void aMemberThatNeverAnsweredHasNoLastAckTime() {
         // given
-        node.watchesSilent(MonitorTranscript.member(1));
+        node.startMonitoringSilent(MonitorTranscript.member(1));
 
         // when
-        node.until(15_000);
+        node.runUntil(15_000);
 
         // then
         assertThat(evidence(1).lastAckMillisAgo()).isEqualTo(-1);
@@ -83,12 +83,12 @@ class MonitorEvidenceTest {
     @Test
     void aRevokedMembersLeaseWasWaitedFor() {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
-        node.monitor.revoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
+        node.monitor.onRevoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
 
         // when
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(evidence(1))

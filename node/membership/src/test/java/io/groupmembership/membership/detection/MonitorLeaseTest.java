@@ -26,11 +26,11 @@ class MonitorLeaseTest {
     void itIsCountedFromWhenTheNonceWasMade(long madeMillis, long appliedMillis, long nowMillis, boolean held) {
         // given
         NodeMonitor monitor = node.monitor;
-        monitor.beat(NONCE, madeMillis * MILLI);
+        monitor.onBeatSent(NONCE, madeMillis * MILLI);
         assertThat(monitor.isLeaseHeld(appliedMillis * MILLI)).isFalse();
 
         // when
-        monitor.ticked(NONCE);
+        monitor.onBeatApplied(NONCE);
 
         // then
         assertThat(monitor.isLeaseHeld(nowMillis * MILLI)).isEqualTo(held);
@@ -39,10 +39,10 @@ class MonitorLeaseTest {
     @Test
     void aNonceThatThisProcessDidNotMakeGrantsNoLease() {
         // given
-        node.monitor.beat(NONCE, 0);
+        node.monitor.onBeatSent(NONCE, 0);
 
         // when
-        node.monitor.ticked(NONCE + 1);
+        node.monitor.onBeatApplied(NONCE + 1);
 
         // then
         assertThat(node.monitor.isLeaseHeld(0)).isFalse();
@@ -54,8 +54,8 @@ class MonitorLeaseTest {
         node.losesLease();
 
         // when
-        node.watchesSilent(MonitorTranscript.member(1));
-        node.until(100_000);
+        node.startMonitoringSilent(MonitorTranscript.member(1));
+        node.runUntil(100_000);
 
         // then
         assertThat(node.all("")).isEmpty();
@@ -65,10 +65,10 @@ class MonitorLeaseTest {
     void withoutALeaseNothingIsConfirmed() {
         // given
         node.losesLease();
-        MemberMonitor watch = node.watches(MonitorTranscript.member(1));
+        MemberMonitor memberMonitor = node.startMonitoring(MonitorTranscript.member(1));
 
         // when
-        boolean counts = node.acked(watch);
+        boolean counts = node.acked(memberMonitor);
 
         // then
         assertThat(counts).isTrue();
@@ -79,18 +79,18 @@ class MonitorLeaseTest {
     @Test
     void aSilentMemberMustMissOneMoreRoundAfterTheMonitorRegainsItsLease() {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
-        node.falls(1);
-        node.until(17_500);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
+        node.runUntil(17_500);
         node.losesLease();
-        node.until(60_500);
+        node.runUntil(60_500);
         List<Long> asked = node.times("ask m-1");
         node.forgetLines();
 
         // when
         node.getsLease();
-        node.until(80_000);
+        node.runUntil(80_000);
 
         // then
         assertThat(asked).containsExactly(16_000L, 21_000L);

@@ -28,8 +28,8 @@ final class MonitorTranscript implements MonitorActions {
     private static final long MILLI = 1_000_000;
     private static final long PHASE_NANOS = 2_000 * MILLI;
 
-    final NodeMonitor monitor =
-            new NodeMonitor("node-2", ClusterTiming.USUAL, NodeMonitor.Leases.USUAL, this, member -> PHASE_NANOS);
+    final NodeMonitor monitor = new NodeMonitor(
+            "node-2", ClusterTiming.DEFAULT, NodeMonitor.LeaseFactory.DEFAULT, this, member -> PHASE_NANOS);
     private final List<String> lines = new ArrayList<>();
     private final Set<String> answering = new HashSet<>();
     private final List<MemberMonitor> pinged = new ArrayList<>();
@@ -88,16 +88,16 @@ final class MonitorTranscript implements MonitorActions {
     }
 
     /** Begins to watch it now; it answers. */
-    MemberMonitor watches(MonitoredMember member) {
+    MemberMonitor startMonitoring(MonitoredMember member) {
         answering.add(member.memberId());
-        return monitor.assigned(member, nowNanos).orElseThrow();
+        return monitor.onAssigned(member, nowNanos).orElseThrow();
     }
 
-    MemberMonitor watchesSilent(MonitoredMember member) {
-        return monitor.assigned(member, nowNanos).orElseThrow();
+    MemberMonitor startMonitoringSilent(MonitoredMember member) {
+        return monitor.onAssigned(member, nowNanos).orElseThrow();
     }
 
-    void falls(int number) {
+    void fallsSilent(int number) {
         answering.remove("m-" + number);
     }
 
@@ -105,12 +105,12 @@ final class MonitorTranscript implements MonitorActions {
         answering.add("m-" + number);
     }
 
-    MemberMonitor watch(int number) {
-        MemberMonitor watch = monitor.find(number);
-        if (watch == null) {
+    MemberMonitor monitorOf(int number) {
+        MemberMonitor memberMonitor = monitor.find(number);
+        if (memberMonitor == null) {
             throw new AssertionError("m-" + number + " is not watched");
         }
-        return watch;
+        return memberMonitor;
     }
 
     // ---- time
@@ -134,10 +134,10 @@ final class MonitorTranscript implements MonitorActions {
     }
 
     /** Gives everybody their turns until then, that instant included. */
-    void until(long millis) {
+    void runUntil(long millis) {
         Optional<MemberMonitor> next = next(millis * MILLI);
         while (next.isPresent()) {
-            turn(next.get(), Math.max(nowNanos, next.get().dueNanos()));
+            tick(next.get(), Math.max(nowNanos, next.get().dueNanos()));
             next = next(millis * MILLI);
         }
         nowNanos = Math.max(nowNanos, millis * MILLI);
@@ -145,40 +145,40 @@ final class MonitorTranscript implements MonitorActions {
     }
 
     private Optional<MemberMonitor> next(long endNanos) {
-        return monitor.watches().stream()
-                .filter(watch -> watch.dueNanos() <= endNanos)
+        return monitor.monitors().stream()
+                .filter(memberMonitor -> memberMonitor.dueNanos() <= endNanos)
                 .min(Comparator.comparingLong(MemberMonitor::dueNanos).thenComparingLong(MemberMonitor::incarnation));
     }
 
-    private void turn(MemberMonitor watch, long atNanos) {
+    private void tick(MemberMonitor memberMonitor, long atNanos) {
         nowNanos = atNanos;
         beat();
-        monitor.turn(watch, nowNanos, late);
+        monitor.tick(memberMonitor, nowNanos, late);
         List<MemberMonitor> acking = List.copyOf(pinged);
         pinged.clear();
         acking.stream().filter(it -> answering.contains(it.member().memberId())).forEach(this::acked);
     }
 
     /** Its ack comes in now, whatever it answers to. */
-    boolean acked(MemberMonitor watch) {
-        monitor.heard(watch, says, watch.epoch(), ++acks, nowNanos);
-        long leaseNanos = monitor.acked(watch, watch.epoch(), acks, 0, nowNanos);
+    boolean acked(MemberMonitor memberMonitor) {
+        monitor.onAvailability(memberMonitor, says, memberMonitor.epoch(), ++acks, nowNanos);
+        long leaseNanos = monitor.onAck(memberMonitor, memberMonitor.epoch(), acks, 0, nowNanos);
         if (leaseNanos > 0) {
-            write("confirm", watch, " for " + leaseNanos / MILLI);
+            write("confirm", memberMonitor, " for " + leaseNanos / MILLI);
         }
-        return leaseNanos != NodeMonitor.STRAY;
+        return leaseNanos != NodeMonitor.IGNORED;
     }
 
     private void beat() {
         if (holdsLease) {
-            monitor.beat(++nonces, nowNanos);
-            monitor.ticked(nonces);
+            monitor.onBeatSent(++nonces, nowNanos);
+            monitor.onBeatApplied(nonces);
         }
     }
 
     /** What another node found, under the epoch that the member has now. */
-    void finds(String node, int number, boolean reached) {
-        monitor.probed(number, watch(number).epoch(), node, reached, nowNanos);
+    void peerReports(String node, int number, boolean reached) {
+        monitor.onProbeResult(number, monitorOf(number).epoch(), node, reached, nowNanos);
     }
 
     // ---- what was done
@@ -202,44 +202,44 @@ final class MonitorTranscript implements MonitorActions {
         lines.clear();
     }
 
-    private void write(String what, MemberMonitor watch, String more) {
-        lines.add(nowNanos / MILLI + " " + what + " " + watch.member().memberId() + more);
+    private void write(String what, MemberMonitor memberMonitor, String more) {
+        lines.add(nowNanos / MILLI + " " + what + " " + memberMonitor.member().memberId() + more);
     }
 
     @Override
-    public void ping(MemberMonitor watch, long sequence) {
-        write("ping", watch, "");
-        pinged.add(watch);
+    public void ping(MemberMonitor memberMonitor, long sequence) {
+        write("ping", memberMonitor, "");
+        pinged.add(memberMonitor);
     }
 
     @Override
-    public void report(MemberMonitor watch, PeerMessage.SeatState state) {
-        write("report", watch, " " + state);
+    public void report(MemberMonitor memberMonitor, PeerMessage.SeatState state) {
+        write("report", memberMonitor, " " + state);
     }
 
     @Override
-    public void disconnected(MemberMonitor watch, Availability availability) {
-        write("disconnected", watch, "");
+    public void onDisconnected(MemberMonitor memberMonitor, Availability availability) {
+        write("disconnected", memberMonitor, "");
         if (hasHeir) {
-            monitor.replaceable(watch.incarnation(), nowNanos);
+            monitor.markReplaceable(memberMonitor.incarnation(), nowNanos);
         }
     }
 
     @Override
-    public void askPeers(MemberMonitor watch) {
-        write("ask", watch, "");
+    public void requestPeerProbes(MemberMonitor memberMonitor) {
+        write("ask", memberMonitor, "");
     }
 
     @Override
-    public void suspect(MemberMonitor watch, LeaveReason reason) {
-        write("suspect", watch, " " + reason);
+    public void suspect(MemberMonitor memberMonitor, LeaveReason reason) {
+        write("suspect", memberMonitor, " " + reason);
     }
 
     @Override
-    public void assign(MemberMonitor watch, String to) {
-        write("assign", watch, " to " + to);
+    public void assign(MemberMonitor memberMonitor, String to) {
+        write("assign", memberMonitor, " to " + to);
     }
 
     @Override
-    public void sooner(MemberMonitor watch) {}
+    public void reschedule(MemberMonitor memberMonitor) {}
 }

@@ -19,8 +19,8 @@ class NodeLivenessTest {
     private static final Set<String> CONFIGURED = Set.of("node-1", "node-2", "node-3");
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final NodeReturns earlier = new NodeReturns();
-    private final NodeLiveness roll = new NodeLiveness(ClusterTiming.USUAL, earlier, 0);
+    private final NodeFlapHistory earlier = new NodeFlapHistory();
+    private final NodeLiveness roll = new NodeLiveness(ClusterTiming.DEFAULT, earlier, 0);
     private long leaseMillis = 15_000;
     private long nonces;
 
@@ -35,9 +35,9 @@ class NodeLivenessTest {
 
     private List<Command> turn(long millis, List<NodeRecord> records, int... nodes) {
         for (int node : nodes) {
-            roll.heard(beat(node, millis), CONFIGURED, millis * MILLI);
+            roll.onBeat(beat(node, millis), CONFIGURED, millis * MILLI);
         }
-        return roll.turn(millis, records, () -> leaseMillis, millis * MILLI);
+        return roll.tick(millis, records, () -> leaseMillis, millis * MILLI);
     }
 
     /** A turn every half second: the log has grown to as many entries as it is milliseconds. */
@@ -71,10 +71,10 @@ class NodeLivenessTest {
 
         // when
         Beat beat = beat(node, appliedIndex);
-        roll.heard(beat, CONFIGURED, 4_100 * MILLI);
+        roll.onBeat(beat, CONFIGURED, 4_100 * MILLI);
 
         // then
-        assertThat(roll.counts(beat, CONFIGURED)).isEqualTo(counts);
+        assertThat(roll.isValid(beat, CONFIGURED)).isEqualTo(counts);
         assertThat(ticked(turn(4_500)).contains(beat)).isEqualTo(counts);
     }
 
@@ -85,7 +85,7 @@ class NodeLivenessTest {
         turnsUntil(1_500);
 
         // then
-        assertThat(roll.counts(beat(2, 0), CONFIGURED)).isTrue();
+        assertThat(roll.isValid(beat(2, 0), CONFIGURED)).isTrue();
     }
 
     @Test
@@ -94,7 +94,7 @@ class NodeLivenessTest {
         Beat older = beat(1, 0);
         Beat newer = beat(1, 0);
         Beat other = beat(2, 0);
-        List.of(older, newer, other).forEach(beat -> roll.heard(beat, CONFIGURED, 0));
+        List.of(older, newer, other).forEach(beat -> roll.onBeat(beat, CONFIGURED, 0));
 
         // when
         List<Command> proposals = turn(0);
@@ -149,7 +149,7 @@ class NodeLivenessTest {
         // given
         turnsUntil(4_000, 1, 2, 3);
         for (long at = 4_500; at <= 6_000; at += 500) {
-            roll.heard(beat(3, 1_000), CONFIGURED, at * MILLI);
+            roll.onBeat(beat(3, 1_000), CONFIGURED, at * MILLI);
             turn(at, 1, 2);
         }
 
@@ -232,7 +232,7 @@ class NodeLivenessTest {
                 List.of(record(1, true, 1), record(2, liveOthers > 1, 2), record(3, live, live ? BOOT : bootId - 1));
         boolean in = false;
         for (long at = fromMillis; at <= toMillis; at += 500) {
-            roll.heard(new Beat("node-3", bootId, ++nonces, at), CONFIGURED, at * MILLI);
+            roll.onBeat(new Beat("node-3", bootId, ++nonces, at), CONFIGURED, at * MILLI);
             in = ticked(turn(at, records, 1)).stream()
                     .anyMatch(beat -> beat.nodeId().equals("node-3"));
         }
@@ -279,7 +279,7 @@ class NodeLivenessTest {
             long bootId = restarted ? 1 + life : 1;
             NodeRecord node = new NodeRecord(2, "node-3", "a", "a", "0000000000000000", true, liveness, 0, bootId, -1);
             for (long millis : new long[] {-500, 0}) {
-                earlier.see(List.of(node), ((life - times) * 10_000L + millis) * MILLI);
+                earlier.observe(List.of(node), ((life - times) * 10_000L + millis) * MILLI);
             }
         }
     }

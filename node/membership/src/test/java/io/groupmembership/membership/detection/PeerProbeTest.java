@@ -19,7 +19,7 @@ class PeerProbeTest {
     private List<Step> turnsUntil(long second) {
         List<Step> steps = new ArrayList<>();
         for (long nowNanos = probe.dueNanos(); nowNanos <= second * SECOND; nowNanos += SECOND) {
-            steps.add(probe.turn(nowNanos));
+            steps.add(probe.tick(nowNanos));
         }
         return steps;
     }
@@ -35,11 +35,11 @@ class PeerProbeTest {
     @Test
     void aTurnBeforeItIsDueDoesNothing() {
         // given
-        probe.turn(100 * SECOND);
+        probe.tick(100 * SECOND);
 
         // then
-        assertThat(probe.turn(101 * SECOND - 1)).isEqualTo(NOTHING);
-        assertThat(probe.turn(101 * SECOND)).isEqualTo(PING);
+        assertThat(probe.tick(101 * SECOND - 1)).isEqualTo(NOTHING);
+        assertThat(probe.tick(101 * SECOND)).isEqualTo(PING);
     }
 
     @Test
@@ -48,8 +48,8 @@ class PeerProbeTest {
         turnsUntil(101);
 
         // then
-        assertThat(probe.answered()).isTrue();
-        assertThat(probe.answered()).isFalse();
+        assertThat(probe.onAnswer()).isTrue();
+        assertThat(probe.onAnswer()).isFalse();
         assertThat(turnsUntil(105)).containsOnly(NOTHING);
     }
 
@@ -59,6 +59,6 @@ class PeerProbeTest {
         turnsUntil(103);
 
         // then
-        assertThat(probe.answered()).isFalse();
+        assertThat(probe.onAnswer()).isFalse();
     }
 }

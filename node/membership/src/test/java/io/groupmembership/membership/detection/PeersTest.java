@@ -13,35 +13,35 @@ class PeersTest {
 
     @BeforeEach
     void itFallsAtEightSeconds() {
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
-        node.falls(1);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
     }
 
     @Test
     void theyAreAskedWhenARoundWasMissed() {
         // when
-        node.until(15_999);
+        node.runUntil(15_999);
         boolean early = !node.all("ask").isEmpty();
-        node.until(21_000);
+        node.runUntil(21_000);
 
         // then
         assertThat(early).isFalse();
         assertThat(node.times("ask m-1")).containsExactly(16_000L, 21_000L);
-        assertThat(node.monitor.missing()).containsValue(1);
+        assertThat(node.monitor.missingByGroup()).containsValue(1);
     }
 
     /** The first ping of a round says nothing yet; that it is repeated does. */
     @Test
     void aPeerThatReachedTheMemberBecomesItsMonitorIfTheNextPingIsUnanswered() {
         // given
-        node.until(16_500);
+        node.runUntil(16_500);
 
         // when
-        node.finds("node-3", 1, true);
-        node.until(17_999);
+        node.peerReports("node-3", 1, true);
+        node.runUntil(17_999);
         boolean early = !node.all("assign").isEmpty();
-        node.until(18_000);
+        node.runUntil(18_000);
 
         // then
         assertThat(early).isFalse();
@@ -51,29 +51,29 @@ class PeersTest {
     @Test
     void ifTheNextPingIsAnsweredNothingChanges() {
         // given
-        node.until(16_500);
-        node.finds("node-3", 1, true);
+        node.runUntil(16_500);
+        node.peerReports("node-3", 1, true);
 
         // when
         node.answersAgain(1);
-        node.until(40_000);
+        node.runUntil(40_000);
 
         // then
         assertThat(node.all("assign")).isEmpty();
         assertThat(node.all("suspect")).isEmpty();
-        assertThat(node.watch(1).peers().all()).isEmpty();
+        assertThat(node.monitorOf(1).peerResults().all()).isEmpty();
     }
 
     @Test
     void theFirstPeerThatReachedTheMemberIsChosen() {
         // given
-        node.until(16_500);
+        node.runUntil(16_500);
 
         // when
-        node.finds("node-1", 1, false);
-        node.finds("node-3", 1, true);
-        node.finds("node-1", 1, true);
-        node.until(18_000);
+        node.peerReports("node-1", 1, false);
+        node.peerReports("node-3", 1, true);
+        node.peerReports("node-1", 1, true);
+        node.runUntil(18_000);
 
         // then
         assertThat(node.all("assign")).containsExactly("18000 assign m-1 to node-1");
@@ -83,13 +83,13 @@ class PeersTest {
     @Test
     void aPeerThatHasGoneDownSinceIsSkipped() {
         // given
-        node.until(16_500);
-        node.finds("node-1", 1, true);
-        node.finds("node-3", 1, true);
+        node.runUntil(16_500);
+        node.peerReports("node-1", 1, true);
+        node.peerReports("node-3", 1, true);
 
         // when
         node.monitor.setNodes(LiveNodes.named("node-2", "node-3"));
-        node.until(18_000);
+        node.runUntil(18_000);
 
         // then
         assertThat(node.all("assign")).containsExactly("18000 assign m-1 to node-3");
@@ -107,11 +107,11 @@ class PeersTest {
     void onlyAFindingOfALiveNodeUnderThisEpochAfterAMissCounts(
             long foundMillis, int epoch, String by, boolean reached, String outcome) {
         // given
-        node.until(foundMillis);
+        node.runUntil(foundMillis);
 
         // when
-        node.monitor.probed(1, epoch, by, reached, node.nowNanos());
-        node.until(22_000);
+        node.monitor.onProbeResult(1, epoch, by, reached, node.nowNanos());
+        node.runUntil(22_000);
 
         // then
         assertThat(node.all(outcome)).isNotEmpty();
@@ -121,7 +121,7 @@ class PeersTest {
     @Test
     void aFindingAboutAnUnmonitoredMemberIsIgnored() {
         // when
-        node.monitor.probed(2, 1, "node-3", true, node.nowNanos());
+        node.monitor.onProbeResult(2, 1, "node-3", true, node.nowNanos());
 
         // then
         assertThat(node.monitor.find(2)).isNull();

@@ -22,7 +22,7 @@ class PingRoundsTest {
         List<String> done = new ArrayList<>();
         while (rounds.stepNanos() + afterMillis * MILLI <= seconds * SECOND) {
             long nowNanos = rounds.stepNanos() + afterMillis * MILLI;
-            int wanted = rounds.turn(nowNanos, unread);
+            int wanted = rounds.tick(nowNanos, unread);
             say(done, nowNanos, wanted, MemberMonitor.ROUND_MISSED, "missed");
             say(done, nowNanos, wanted, MemberMonitor.PING, "ping");
         }
@@ -53,14 +53,14 @@ class PingRoundsTest {
     void anAckEndsTheRepetitionsAndTheCount() {
         // given
         turnsUntil(8, 0, false);
-        assertThat(rounds.missed()).isEqualTo(1);
-        assertThat(rounds.repeats()).isTrue();
+        assertThat(rounds.missedRounds()).isEqualTo(1);
+        assertThat(rounds.isRetry()).isTrue();
 
         // when
-        rounds.answered();
+        rounds.onAck();
 
         // then
-        assertThat(rounds.missed()).isZero();
+        assertThat(rounds.missedRounds()).isZero();
         assertThat(turnsUntil(13, 0, false)).containsExactly("12 ping", "13 ping");
     }
 
@@ -83,7 +83,7 @@ class PingRoundsTest {
         turnsUntil(seconds, 0, false);
 
         // then
-        assertThat(rounds.proveSilence()).isEqualTo(proven);
+        assertThat(rounds.provesSilence()).isEqualTo(proven);
         assertThat(rounds.missedEnough()).isEqualTo(proven);
     }
 
@@ -95,9 +95,9 @@ class PingRoundsTest {
         turnsUntil(13, afterMillis, unread);
 
         // then
-        assertThat(rounds.missed()).isEqualTo(2);
+        assertThat(rounds.missedRounds()).isEqualTo(2);
         assertThat(rounds.missedEnough()).isTrue();
-        assertThat(rounds.proveSilence()).isEqualTo(proven);
+        assertThat(rounds.provesSilence()).isEqualTo(proven);
     }
 
     @Test
@@ -106,12 +106,12 @@ class PingRoundsTest {
         turnsUntil(7, 0, false);
 
         // when
-        rounds.unsent();
+        rounds.onSendFailed();
 
         // then
         assertThat(turnsUntil(11, 0, false)).containsExactly("8 ping", "9 ping", "10 ping", "11 missed");
         assertThat(rounds.missedEnough()).isTrue();
-        assertThat(rounds.proveSilence()).isFalse();
+        assertThat(rounds.provesSilence()).isFalse();
     }
 
     /** Who waits for its turn to be connected to was not asked anything. */
@@ -121,15 +121,15 @@ class PingRoundsTest {
         turnsUntil(7, 0, false);
 
         // when
-        rounds.unsent();
+        rounds.onSendFailed();
         turnsUntil(8, 0, false);
-        rounds.unsent();
+        rounds.onSendFailed();
         turnsUntil(9, 0, false);
-        rounds.unsent();
+        rounds.onSendFailed();
 
         // then
         assertThat(turnsUntil(11, 0, false)).containsExactly("10 ping");
-        assertThat(rounds.missed()).isEqualTo(1);
+        assertThat(rounds.missedRounds()).isEqualTo(1);
     }
 
     /** A node that is late now and then finds out all the same: what it missed while it was on time stays missed. */
@@ -138,13 +138,13 @@ class PingRoundsTest {
         // given
         turnsUntil(6, 0, false);
         turnsUntil(11, 0, true);
-        assertThat(rounds.proveSilence()).isFalse();
+        assertThat(rounds.provesSilence()).isFalse();
 
         // when
         turnsUntil(16, 0, false);
 
         // then
-        assertThat(rounds.proveSilence()).isTrue();
+        assertThat(rounds.provesSilence()).isTrue();
     }
 
     /** A node that loses its lease again and again finds out too, but never by what it missed before alone. */
@@ -152,15 +152,15 @@ class PingRoundsTest {
     void afterATimeWithoutPingsOneMoreRoundHasToBeMissed() {
         // given
         turnsUntil(11, 0, false);
-        assertThat(rounds.proveSilence()).isTrue();
+        assertThat(rounds.provesSilence()).isTrue();
 
         // when
         rounds.idle(12 * SECOND);
 
         // then
-        assertThat(rounds.proveSilence()).isFalse();
+        assertThat(rounds.provesSilence()).isFalse();
         turnsUntil(21, 0, false);
-        assertThat(rounds.proveSilence()).isTrue();
+        assertThat(rounds.provesSilence()).isTrue();
     }
 
     @Test
@@ -170,7 +170,7 @@ class PingRoundsTest {
         assertThat(rounds.missedEnough()).isTrue();
 
         // when
-        rounds.answered();
+        rounds.onAck();
 
         // then
         assertThat(rounds.missedEnough()).isFalse();
@@ -180,7 +180,7 @@ class PingRoundsTest {
     void howeverLateTheLoopIsTheMemberKeepsItsPhase() {
         Random random = new Random(7);
         for (int turn = 0; turn < 10_000; turn++) {
-            rounds.turn(rounds.stepNanos() + random.nextLong(20 * SECOND), false);
+            rounds.tick(rounds.stepNanos() + random.nextLong(20 * SECOND), false);
 
             assertThat(rounds.stepNanos() % SECOND).isZero();
         }

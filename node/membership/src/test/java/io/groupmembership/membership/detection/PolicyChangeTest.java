@@ -14,7 +14,7 @@ class PolicyChangeTest {
 
     private void changesTo(long intervalMillis, int misses) {
         GroupPolicy policy = new GroupPolicy(intervalMillis, misses, 1_000);
-        node.monitor.policyChanged(TestCluster.PAYMENTS, policy, node.nowNanos());
+        node.monitor.onPolicyChanged(TestCluster.PAYMENTS, policy, node.nowNanos());
     }
 
     /** Of what was granted and what the new policy asks for, the later. */
@@ -22,15 +22,15 @@ class PolicyChangeTest {
     @CsvSource({"1000, 3, 22000", "5000, 3, 22000", "5000, 2, 22000", "5000, 4, 27000", "5000, 10, 57000"})
     void aLeaseThatWasAlreadyGrantedStaysValid(long intervalMillis, int misses, long suspectedMillis) {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
-        node.falls(1);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
 
         // when
         changesTo(intervalMillis, misses);
-        node.until(suspectedMillis - 1);
+        node.runUntil(suspectedMillis - 1);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(suspectedMillis);
+        node.runUntil(suspectedMillis);
 
         // then
         assertThat(early).isFalse();
@@ -40,13 +40,13 @@ class PolicyChangeTest {
     @Test
     void aNewPolicyAppliesToLaterConfirmationsAndRounds() {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.until(7_500);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(7_500);
         node.forgetLines();
 
         // when
         changesTo(2_000, 4);
-        node.until(11_000);
+        node.runUntil(11_000);
 
         // then
         assertThat(node.all("confirm")).containsExactly("9000 confirm m-1 for 8000", "11000 confirm m-1 for 8000");
@@ -60,18 +60,18 @@ class PolicyChangeTest {
     @CsvSource({"6100, false, 8000", "6100, true, 8400", "7000, false, 8000", "7000, true, 8400"})
     void aLongerIntervalHoldsFromTheNextAckOn(long changedMillis, boolean firstPingIsLost, long ackedMillis) {
         // given
-        node.watches(MonitorTranscript.member(1, 1, 0, new GroupPolicy(2_000, 3, 1_000)));
-        node.until(changedMillis);
+        node.startMonitoring(MonitorTranscript.member(1, 1, 0, new GroupPolicy(2_000, 3, 1_000)));
+        node.runUntil(changedMillis);
         node.forgetLines();
 
         // when
         changesTo(60_000, 3);
         if (firstPingIsLost) {
-            node.falls(1);
-            node.until(8_100);
+            node.fallsSilent(1);
+            node.runUntil(8_100);
             node.answersAgain(1);
         }
-        node.until(100_000);
+        node.runUntil(100_000);
 
         // then
         assertThat(node.all("confirm"))
@@ -81,12 +81,12 @@ class PolicyChangeTest {
     @Test
     void anotherGroupsPolicyChangesNothing() {
         // given
-        node.watches(MonitorTranscript.member(1));
+        node.startMonitoring(MonitorTranscript.member(1));
 
         // when
-        node.monitor.policyChanged(TestCluster.ORDERS, new GroupPolicy(1_000, 3, 1_000), node.nowNanos());
+        node.monitor.onPolicyChanged(TestCluster.ORDERS, new GroupPolicy(1_000, 3, 1_000), node.nowNanos());
 
         // then
-        assertThat(node.watch(1).policy()).isEqualTo(MonitorTranscript.POLICY);
+        assertThat(node.monitorOf(1).policy()).isEqualTo(MonitorTranscript.POLICY);
     }
 }

@@ -32,7 +32,7 @@ class ReconciliationTest {
     void aSnapshotKeepsStopsOrStartsTheMonitoringOfAMember(
             int watchedEpoch, int snapshotEpoch, boolean begins, boolean ends) {
         // given
-        membersOf(watchedEpoch).forEach(node::watches);
+        membersOf(watchedEpoch).forEach(node::startMonitoring);
         MemberMonitor before = node.monitor.find(1);
 
         // when
@@ -42,7 +42,7 @@ class ReconciliationTest {
         MemberMonitor now = node.monitor.find(1);
         assertThat(now != null && !now.equals(before)).isEqualTo(begins);
         assertThat(before != null && !before.equals(now)).isEqualTo(ends);
-        assertThat(epochs(List.copyOf(node.monitor.watches())))
+        assertThat(epochs(List.copyOf(node.monitor.monitors())))
                 .isEqualTo(snapshotEpoch == 0 ? List.of() : List.of(snapshotEpoch));
     }
 
@@ -51,7 +51,7 @@ class ReconciliationTest {
     void aMemberLearnedFromASnapshotGetsTheTakeoverWaitEvenInItsFirstEpoch() {
         // when
         node.monitor.reconcile(List.of(member(1, 1)), node.nowNanos());
-        node.until(19_800);
+        node.runUntil(19_800);
 
         // then
         assertThat(node.times("suspect m-1 CRASHED")).containsExactly(19_800L);
@@ -60,19 +60,19 @@ class ReconciliationTest {
     @Test
     void aRetainedMemberGetsThePolicyAndTheRevocationOfTheSnapshot() {
         // given
-        node.watches(member(1, 1));
-        node.watches(member(2, 1));
-        node.until(0);
+        node.startMonitoring(member(1, 1));
+        node.startMonitoring(member(2, 1));
+        node.runUntil(0);
         GroupPolicy policy = new GroupPolicy(10_000, 2, 1_000);
 
         // when
         node.monitor.reconcile(
                 List.of(MonitorTranscript.member(1, 1, 0, policy), MonitorTranscript.revoked(2, LeaveReason.EVICTED)),
                 node.nowNanos());
-        node.until(15_000);
+        node.runUntil(15_000);
 
         // then
-        assertThat(node.watch(1).policy()).isEqualTo(policy);
+        assertThat(node.monitorOf(1).policy()).isEqualTo(policy);
         assertThat(node.times("suspect m-2 EVICTED")).containsExactly(15_000L);
         assertThat(node.all("suspect m-1")).isEmpty();
     }
@@ -81,34 +81,35 @@ class ReconciliationTest {
     @CsvSource({"3, 2, 3, false", "3, 3, 3, false", "3, 4, 4, true"})
     void onlyALaterEpochRestartsTheMonitoring(int watchedEpoch, int assignedEpoch, int epoch, boolean begins) {
         // given
-        node.watches(member(1, watchedEpoch));
+        node.startMonitoring(member(1, watchedEpoch));
 
         // when
-        boolean begun =
-                node.monitor.assigned(member(1, assignedEpoch), node.nowNanos()).isPresent();
+        boolean begun = node.monitor
+                .onAssigned(member(1, assignedEpoch), node.nowNanos())
+                .isPresent();
 
         // then
         assertThat(begun).isEqualTo(begins);
-        assertThat(node.watch(1).epoch()).isEqualTo(epoch);
-        assertThat(node.monitor.watches()).hasSize(1);
+        assertThat(node.monitorOf(1).epoch()).isEqualTo(epoch);
+        assertThat(node.monitor.monitors()).hasSize(1);
     }
 
     @Test
     void aRemovedMemberIsNeitherPingedNorCountedAsMissing() {
         // given
-        node.watchesSilent(member(1, 1));
-        node.until(6_000);
-        assertThat(node.monitor.missing()).containsValue(1);
+        node.startMonitoringSilent(member(1, 1));
+        node.runUntil(6_000);
+        assertThat(node.monitor.missingByGroup()).containsValue(1);
         node.forgetLines();
 
         // when
-        node.monitor.gone(1);
-        node.until(30_000);
+        node.monitor.stopMonitoring(1);
+        node.runUntil(30_000);
 
         // then
         assertThat(node.all("")).isEmpty();
-        assertThat(node.monitor.missing()).isEmpty();
-        node.monitor.gone(1);
-        assertThat(node.monitor.watches()).isEmpty();
+        assertThat(node.monitor.missingByGroup()).isEmpty();
+        node.monitor.stopMonitoring(1);
+        assertThat(node.monitor.monitors()).isEmpty();
     }
 }

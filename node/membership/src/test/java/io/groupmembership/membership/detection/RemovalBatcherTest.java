@@ -2,7 +2,7 @@ package io.groupmembership.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.Command.Target;
+import io.groupmembership.membership.Command.Removal;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.state.TestCluster;
@@ -18,7 +18,7 @@ class RemovalBatcherTest {
     private static final long MILLI = 1_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final RemovalBatcher cut = new RemovalBatcher(ClusterTiming.USUAL);
+    private final RemovalBatcher cut = new RemovalBatcher(ClusterTiming.DEFAULT);
 
     RemovalBatcherTest() {
         IntStream.rangeClosed(1, 4)
@@ -29,22 +29,22 @@ class RemovalBatcherTest {
     private void says(int node, int missingPayments, long millis) {
         Map<GroupKey, Integer> missing =
                 missingPayments == 0 ? Map.of() : Map.of(TestCluster.PAYMENTS, missingPayments);
-        cut.missing("node-" + node, missing, millis * MILLI);
+        cut.onMissingReport("node-" + node, missing, millis * MILLI);
     }
 
     private void allSayNoneMisses(long millis) {
         IntStream.rangeClosed(1, 3).forEach(node -> says(node, 0, millis));
     }
 
-    private Target suspected(GroupKey group, String memberId, long millis) {
-        Target target = TestCluster.target(group, cluster.member(group, memberId));
-        cut.suspected(target, millis * MILLI);
+    private Removal suspected(GroupKey group, String memberId, long millis) {
+        Removal target = TestCluster.target(group, cluster.member(group, memberId));
+        cut.onSuspicion(target, millis * MILLI);
         return target;
     }
 
     private List<String> dueAt(long millis) {
-        return cut.due(cluster.state(), millis * MILLI).stream()
-                .map(Target::memberId)
+        return cut.takeDue(cluster.state(), millis * MILLI).stream()
+                .map(Removal::memberId)
                 .toList();
     }
 
@@ -235,8 +235,8 @@ class RemovalBatcherTest {
         cluster.apply(TestCluster.revoke(TestCluster.PAYMENTS, "m-1"));
 
         // when
-        Target ended = cluster.ended(TestCluster.PAYMENTS, "m-1").targets().getFirst();
-        cut.suspected(ended, 0);
+        Removal ended = cluster.ended(TestCluster.PAYMENTS, "m-1").targets().getFirst();
+        cut.onSuspicion(ended, 0);
 
         // then
         assertThat(ended.reason()).isNotEqualTo(LeaveReason.CRASHED);
@@ -266,14 +266,14 @@ class RemovalBatcherTest {
         // given
         allSayNoneMisses(0);
         says(1, 1, 0);
-        Target out = suspected(TestCluster.PAYMENTS, "m-1", 0);
+        Removal out = suspected(TestCluster.PAYMENTS, "m-1", 0);
         suspected(TestCluster.PAYMENTS, "m-2", 0);
         cluster.apply(TestCluster.remove(out));
-        Target moved = TestCluster.target(TestCluster.PAYMENTS, cluster.member(TestCluster.PAYMENTS, "m-2"));
+        Removal moved = TestCluster.target(TestCluster.PAYMENTS, cluster.member(TestCluster.PAYMENTS, "m-2"));
 
         // when
-        cut.suspected(
-                new Target(
+        cut.onSuspicion(
+                new Removal(
                         moved.group(),
                         moved.memberId(),
                         moved.incarnation(),

@@ -15,10 +15,10 @@ class RevokedMemberTest {
     private final MonitorTranscript node = new MonitorTranscript();
 
     private void confirmedUntilItIsRevoked(LeaveReason reason) {
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
         node.forgetLines();
-        node.monitor.revoked(MonitorTranscript.revoked(1, reason).member(), node.nowNanos());
+        node.monitor.onRevoked(MonitorTranscript.revoked(1, reason).member(), node.nowNanos());
     }
 
     @ParameterizedTest
@@ -28,9 +28,9 @@ class RevokedMemberTest {
         confirmedUntilItIsRevoked(reason);
 
         // when
-        node.until(21_999);
+        node.runUntil(21_999);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(early).isFalse();
@@ -44,15 +44,15 @@ class RevokedMemberTest {
     @CsvSource({"8000, 22000", "9200, 24200", "10900, 25900"})
     void itIsReportedEachSecondUntilItsRemovalIsApplied(long lastAckMillis, long endMillis) {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.until(lastAckMillis);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(lastAckMillis);
         if (lastAckMillis > 8_000) {
-            node.acked(node.watch(1));
+            node.acked(node.monitorOf(1));
         }
-        node.monitor.revoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
+        node.monitor.onRevoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
 
         // when
-        node.until(endMillis + 6_000);
+        node.runUntil(endMillis + 6_000);
 
         // then
         List<Long> told = node.times("suspect m-1 EVICTED");
@@ -67,11 +67,11 @@ class RevokedMemberTest {
     void anAnswerDoesNotWithdrawTheSuspicionOfARevokedMember() {
         // given
         confirmedUntilItIsRevoked(LeaveReason.EVICTED);
-        node.until(22_500);
+        node.runUntil(22_500);
 
         // when
-        node.acked(node.watch(1));
-        node.until(23_000);
+        node.acked(node.monitorOf(1));
+        node.runUntil(23_000);
 
         // then
         assertThat(node.all("assign")).isEmpty();
@@ -83,11 +83,11 @@ class RevokedMemberTest {
     @CsvSource({"1, 0", "2, 19800"})
     void aMemberNeverConfirmedHereWaitsOnlyForTheLeasesOfEarlierMonitors(int epoch, long goesMillis) {
         // given
-        node.watchesSilent(MonitorTranscript.member(1, epoch, 0, MonitorTranscript.POLICY));
+        node.startMonitoringSilent(MonitorTranscript.member(1, epoch, 0, MonitorTranscript.POLICY));
 
         // when
-        node.monitor.revoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
-        node.until(goesMillis);
+        node.monitor.onRevoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
+        node.runUntil(goesMillis);
 
         // then
         assertThat(node.times("suspect m-1 EVICTED")).containsExactly(goesMillis);
@@ -96,8 +96,8 @@ class RevokedMemberTest {
     @Test
     void aMemberThatIsAlreadyRevokedWhenMonitoringStartsIsNotConfirmed() {
         // when
-        node.watches(MonitorTranscript.revoked(1, LeaveReason.REPLACED));
-        node.until(0);
+        node.startMonitoring(MonitorTranscript.revoked(1, LeaveReason.REPLACED));
+        node.runUntil(0);
 
         // then
         assertThat(node.all("confirm")).isEmpty();

@@ -16,9 +16,9 @@ class SelfMistrustTest {
     private final MonitorTranscript node = new MonitorTranscript();
 
     private void watchesManyWhichFall(int members) {
-        IntStream.rangeClosed(1, members).forEach(number -> node.watches(MonitorTranscript.member(number)));
-        node.until(8_000);
-        IntStream.rangeClosed(1, members).forEach(node::falls);
+        IntStream.rangeClosed(1, members).forEach(number -> node.startMonitoring(MonitorTranscript.member(number)));
+        node.runUntil(8_000);
+        IntStream.rangeClosed(1, members).forEach(node::fallsSilent);
     }
 
     @ParameterizedTest
@@ -28,7 +28,7 @@ class SelfMistrustTest {
         watchesManyWhichFall(members);
 
         // when
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(node.all("suspect")).hasSize(suspects ? members : 0);
@@ -42,9 +42,9 @@ class SelfMistrustTest {
         watchesManyWhichFall(8);
 
         // when
-        node.until(51_999);
+        node.runUntil(51_999);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(52_000);
+        node.runUntil(52_000);
 
         // then
         assertThat(early).isFalse();
@@ -59,7 +59,7 @@ class SelfMistrustTest {
 
         // when
         node.answersAgain(8);
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(node.all("suspect")).hasSize(7);
@@ -70,16 +70,16 @@ class SelfMistrustTest {
     void aMemberThatEveryOtherLiveNodeFailedToReachIsSuspected(boolean first, boolean third, int suspected) {
         // given
         watchesManyWhichFall(8);
-        node.until(20_000);
+        node.runUntil(20_000);
 
         // when
         if (first) {
-            node.finds("node-1", 4, false);
+            node.peerReports("node-1", 4, false);
         }
         if (third) {
-            node.finds("node-3", 4, false);
+            node.peerReports("node-3", 4, false);
         }
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(node.times("suspect m-4 CRASHED")).hasSize(suspected);
@@ -90,12 +90,12 @@ class SelfMistrustTest {
     void aNodeThatIsDownNeedNotHaveFailed() {
         // given
         watchesManyWhichFall(8);
-        node.until(20_000);
-        node.finds("node-1", 4, false);
+        node.runUntil(20_000);
+        node.peerReports("node-1", 4, false);
 
         // when
         node.monitor.setNodes(LiveNodes.named("node-1"));
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(node.all("suspect")).containsExactly("22000 suspect m-4 CRASHED");
@@ -109,7 +109,7 @@ class SelfMistrustTest {
 
         // when
         node.monitor.setNodes(LiveNodes.named());
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(node.all("suspect")).hasSize(8);
@@ -120,17 +120,17 @@ class SelfMistrustTest {
         // given
         watchesManyWhichFall(8);
         node.answersAgain(8);
-        node.until(24_500);
+        node.runUntil(24_500);
         assertThat(node.all("suspect m-1")).hasSize(3);
         node.forgetLines();
 
         // when
-        node.falls(8);
-        node.until(32_000);
+        node.fallsSilent(8);
+        node.runUntil(32_000);
 
         // then
         assertThat(node.monitor
-                        .evidence(node.watch(1), node.nowNanos(), Map.of())
+                        .evidence(node.monitorOf(1), node.nowNanos(), Map.of())
                         .monitorHealth())
                 .containsEntry("membersSilent", 8L);
         assertThat(node.all("suspect m-1")).hasSize(8);
@@ -142,20 +142,20 @@ class SelfMistrustTest {
     @CsvSource({"true, 22000", "false, 52000"})
     void aNodeThatIsAlwaysLateAsksTheOthersOrWaitsForThreeLeases(boolean othersFail, long suspectedMillis) {
         // given
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
-        node.falls(1);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
         node.isLate();
 
         // when
-        node.until(20_000);
+        node.runUntil(20_000);
         if (othersFail) {
-            node.finds("node-1", 1, false);
-            node.finds("node-3", 1, false);
+            node.peerReports("node-1", 1, false);
+            node.peerReports("node-3", 1, false);
         }
-        node.until(suspectedMillis - 1);
+        node.runUntil(suspectedMillis - 1);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(suspectedMillis);
+        node.runUntil(suspectedMillis);
 
         // then
         assertThat(early).isFalse();
@@ -167,19 +167,19 @@ class SelfMistrustTest {
     @CsvSource({"true, 22000", "false, 52000"})
     void aMemberWithoutAnAgentIsSuspectedOnceTheOthersFailedToReachItToo(boolean othersFail, long suspectedMillis) {
         // given
-        node.watches(MonitorTranscript.withoutAgent(1));
-        node.until(8_000);
-        node.falls(1);
+        node.startMonitoring(MonitorTranscript.withoutAgent(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
 
         // when
-        node.until(20_000);
+        node.runUntil(20_000);
         if (othersFail) {
-            node.finds("node-1", 1, false);
-            node.finds("node-3", 1, false);
+            node.peerReports("node-1", 1, false);
+            node.peerReports("node-3", 1, false);
         }
-        node.until(suspectedMillis - 1);
+        node.runUntil(suspectedMillis - 1);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(suspectedMillis);
+        node.runUntil(suspectedMillis);
 
         // then
         assertThat(early).isFalse();

@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Test;
 class SlowAnswerTest {
     private static final long MILLI = 1_000_000;
 
-    private final MemberMonitor watch =
+    private final MemberMonitor memberMonitor =
             new MemberMonitor(MonitorTranscript.member(1, 1, 0, new GroupPolicy(100, 4, 10)), new GrantedLease(), 0, 0);
-    private final long ping = watch.pingSequence(0);
+    private final long ping = memberMonitor.pingSequence(0);
     private long acks;
 
     private void turnsUntil(long millis) {
-        while (watch.dueNanos() <= millis * MILLI) {
-            int _ = watch.turn(watch.dueNanos(), false);
+        while (memberMonitor.dueNanos() <= millis * MILLI) {
+            int _ = memberMonitor.tick(memberMonitor.dueNanos(), false);
         }
     }
 
     private boolean counts(long answered, long millis) {
-        return watch.acked(1, ++acks, answered, millis * MILLI);
+        return memberMonitor.acceptAck(1, ++acks, answered, millis * MILLI);
     }
 
     @Test
@@ -31,9 +31,9 @@ class SlowAnswerTest {
         turnsUntil(300);
 
         assertThat(counts(ping, 300)).isFalse();
-        assertThat(watch.missed()).isEqualTo(3);
+        assertThat(memberMonitor.missedRounds()).isEqualTo(3);
         assertThat(new MonitorEvidence("node-1", 1, 1)
-                        .of(watch, 300 * MILLI, Map.of())
+                        .of(memberMonitor, 300 * MILLI, Map.of())
                         .probes())
                 .singleElement()
                 .asString()
@@ -51,12 +51,12 @@ class SlowAnswerTest {
 
     @Test
     void aMonitorThatWasPausedDoesNotBlameTheMemberBeforeOrAfterItsNextTurn() {
-        long second = watch.pingSequence(0);
+        long second = memberMonitor.pingSequence(0);
         turnsUntil(0);
 
         assertThat(counts(ping, 1_000)).isTrue();
-        while (watch.dueNanos() <= 1_000 * MILLI) {
-            int _ = watch.turn(1_000 * MILLI, false);
+        while (memberMonitor.dueNanos() <= 1_000 * MILLI) {
+            int _ = memberMonitor.tick(1_000 * MILLI, false);
         }
         assertThat(counts(second, 1_000)).isTrue();
     }

@@ -13,34 +13,34 @@ class SuspicionTest {
 
     @BeforeEach
     void itFallsAtEightSeconds() {
-        node.watches(MonitorTranscript.member(1));
-        node.until(8_000);
-        node.falls(1);
+        node.startMonitoring(MonitorTranscript.member(1));
+        node.runUntil(8_000);
+        node.fallsSilent(1);
     }
 
     @Test
     void aMemberIsSuspectedWhenItsLeaseIsOver() {
         // when
-        node.until(21_999);
+        node.runUntil(21_999);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(22_000);
+        node.runUntil(22_000);
 
         // then
         assertThat(early).isFalse();
         assertThat(node.times("suspect m-1 CRASHED")).containsExactly(22_000L);
-        assertThat(node.monitor.missing()).isEmpty();
+        assertThat(node.monitor.missingByGroup()).isEmpty();
     }
 
     @Test
     void oneAckInBetweenRenewsTheLease() {
         // given
-        node.until(15_500);
+        node.runUntil(15_500);
 
         // when
-        node.acked(node.watch(1));
-        node.until(30_499);
+        node.acked(node.monitorOf(1));
+        node.runUntil(30_499);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(30_500);
+        node.runUntil(30_500);
 
         // then
         assertThat(early).isFalse();
@@ -50,12 +50,12 @@ class SuspicionTest {
     @Test
     void itIsRepeatedEachSecondUntilItsOutcomeIsApplied() {
         // given
-        node.until(30_500);
+        node.runUntil(30_500);
         List<Long> before = node.times("suspect m-1 CRASHED");
 
         // when
-        node.monitor.gone(1);
-        node.until(40_000);
+        node.monitor.stopMonitoring(1);
+        node.runUntil(40_000);
 
         // then
         assertThat(before)
@@ -68,13 +68,13 @@ class SuspicionTest {
     @Test
     void aSuspectThatAnswersIsNotConfirmedAndTheNodeAsksForANewEpochEachSecond() {
         // given
-        node.until(22_500);
+        node.runUntil(22_500);
         node.forgetLines();
 
         // when
-        node.acked(node.watch(1));
+        node.acked(node.monitorOf(1));
         node.answersAgain(1);
-        node.until(26_500);
+        node.runUntil(26_500);
 
         // then
         assertThat(node.all("confirm")).isEmpty();
@@ -85,14 +85,14 @@ class SuspicionTest {
     @Test
     void onlyANewEpochWithdrawsASuspicion() {
         // given
-        node.until(22_500);
+        node.runUntil(22_500);
         node.answersAgain(1);
-        node.until(23_500);
+        node.runUntil(23_500);
         node.forgetLines();
 
         // when
-        node.watches(MonitorTranscript.member(1, 2, 0, MonitorTranscript.POLICY));
-        node.until(24_000);
+        node.startMonitoring(MonitorTranscript.member(1, 2, 0, MonitorTranscript.POLICY));
+        node.runUntil(24_000);
 
         // then
         assertThat(node.all("")).containsExactly("23500 ping m-1", "23500 confirm m-1 for 15000");
@@ -102,15 +102,15 @@ class SuspicionTest {
     @Test
     void anUnsuspectedMemberIsConfirmedAgainUnderItsEpoch() {
         // given
-        node.until(12_000);
+        node.runUntil(12_000);
         node.losesLease();
-        node.until(20_000);
+        node.runUntil(20_000);
         node.forgetLines();
 
         // when
         node.getsLease();
         node.answersAgain(1);
-        node.until(21_000);
+        node.runUntil(21_000);
 
         // then
         assertThat(node.all("")).containsExactly("21000 ping m-1", "21000 confirm m-1 for 15000");

@@ -29,13 +29,13 @@ class TakeoverTest {
     void itWaitsOutAnyLeaseThatThePreviousMonitorMayHaveGranted(
             int epoch, int longestLeaseMillis, long suspectedMillis) {
         // given
-        node.watchesSilent(
+        node.startMonitoringSilent(
                 MonitorTranscript.member(1, epoch, 0, longestLeaseMillis, MonitorTranscript.POLICY, Optional.empty()));
 
         // when
-        node.until(suspectedMillis - 1);
+        node.runUntil(suspectedMillis - 1);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(suspectedMillis);
+        node.runUntil(suspectedMillis);
 
         // then
         assertThat(early).isFalse();
@@ -48,14 +48,15 @@ class TakeoverTest {
     void aLongerLeaseByAFormerPolicyIsForgottenOnceItIsOver(long takenOverMillis, long suspectedMillis) {
         // given
         node.monitor.reconcile(List.of(), 0);
-        node.monitor.policyChanged(TestCluster.PAYMENTS, MonitorTranscript.POLICY, 0);
-        node.until(takenOverMillis);
+        node.monitor.onPolicyChanged(TestCluster.PAYMENTS, MonitorTranscript.POLICY, 0);
+        node.runUntil(takenOverMillis);
 
         // when
-        node.watchesSilent(MonitorTranscript.member(1, 2, 0, 60_000, MonitorTranscript.POLICY, Optional.empty()));
-        node.until(suspectedMillis - 1);
+        node.startMonitoringSilent(
+                MonitorTranscript.member(1, 2, 0, 60_000, MonitorTranscript.POLICY, Optional.empty()));
+        node.runUntil(suspectedMillis - 1);
         boolean early = !node.all("suspect").isEmpty();
-        node.until(suspectedMillis);
+        node.runUntil(suspectedMillis);
 
         // then
         assertThat(early).isFalse();
@@ -65,8 +66,8 @@ class TakeoverTest {
     @Test
     void itPingsAndConfirmsAtOnce() {
         // when
-        node.watches(MonitorTranscript.member(1, 2, 0, MonitorTranscript.POLICY));
-        node.until(0);
+        node.startMonitoring(MonitorTranscript.member(1, 2, 0, MonitorTranscript.POLICY));
+        node.runUntil(0);
 
         // then
         assertThat(node.all("")).containsExactly("0 ping m-1", "0 confirm m-1 for 15000");
@@ -76,12 +77,12 @@ class TakeoverTest {
     @Test
     void aLeaseOfItsOwnDoesNotShortenTheWait() {
         // given
-        node.watches(MonitorTranscript.member(1, 2, 0, 60_000, MonitorTranscript.POLICY, Optional.empty()));
-        node.until(1_000);
+        node.startMonitoring(MonitorTranscript.member(1, 2, 0, 60_000, MonitorTranscript.POLICY, Optional.empty()));
+        node.runUntil(1_000);
 
         // when
-        node.falls(1);
-        node.until(64_800);
+        node.fallsSilent(1);
+        node.runUntil(64_800);
 
         // then
         assertThat(node.times("suspect m-1 CRASHED")).containsExactly(64_800L);

@@ -20,15 +20,15 @@ class PeerMessageCodecTest {
 
     static List<PeerMessage> messages() {
         return List.of(
-                new PeerMessage.Report(new Command.Beat("node-1", -5, 17, 99), Map.of(GROUP, 3)),
+                new PeerMessage.NodeReport(new Command.Beat("node-1", -5, 17, 99), Map.of(GROUP, 3)),
                 new PeerMessage.Suspicions(
-                        List.of(new Command.Target(GROUP, "a", 7, 2, LeaveReason.CRASHED, TestCluster.SILENCE))),
+                        List.of(new Command.Removal(GROUP, "a", 7, 2, LeaveReason.CRASHED, TestCluster.SILENCE))),
                 new PeerMessage.SeatReports(List.of(new PeerMessage.SeatReport(
                         3,
                         PeerMessage.SeatState.EXPIRED,
-                        new Command.Target(GROUP, "a", 7, 2, LeaveReason.EVICTED, TestCluster.SILENCE)))),
-                new PeerMessage.Questions("node-2", List.of(new PeerMessage.Question(GROUP, "a", 7, 2))),
-                new PeerMessage.Findings("node-3", List.of(new PeerMessage.Finding(7, 2, true))));
+                        new Command.Removal(GROUP, "a", 7, 2, LeaveReason.EVICTED, TestCluster.SILENCE)))),
+                new PeerMessage.ProbeRequests("node-2", List.of(new PeerMessage.ProbeRequest(GROUP, "a", 7, 2))),
+                new PeerMessage.ProbeResults("node-3", List.of(new PeerMessage.ProbeResult(7, 2, true))));
     }
 
     @ParameterizedTest

@@ -22,45 +22,48 @@ class ReadQuorumTest {
     void aFollowerNeedsTheLeaderAloneAmongThree() {
         ReadQuorum quorum = new ReadQuorum(THREE);
 
-        assertThat(quorum.heard("a", follower(THREE, 4))).isEmpty();
-        assertThat(quorum.heard("b", new LogPosition(THREE, 4, 17))).hasValue(17);
+        assertThat(quorum.addAnswer("a", follower(THREE, 4))).isEmpty();
+        assertThat(quorum.addAnswer("b", new LogPosition(THREE, 4, 17))).hasValue(17);
     }
 
     @Test
     void aLeaderNeedsAMajorityToo() {
         ReadQuorum quorum = new ReadQuorum(FIVE);
 
-        assertThat(quorum.heard("a", new LogPosition(FIVE, 4, 17))).isEmpty();
-        assertThat(quorum.heard("b", follower(FIVE, 4))).isEmpty();
-        assertThat(quorum.heard("b", follower(FIVE, 4))).as("twice the same").isEmpty();
-        assertThat(quorum.heard("c", follower(FIVE, 3))).hasValue(17);
+        assertThat(quorum.addAnswer("a", new LogPosition(FIVE, 4, 17))).isEmpty();
+        assertThat(quorum.addAnswer("b", follower(FIVE, 4))).isEmpty();
+        assertThat(quorum.addAnswer("b", follower(FIVE, 4)))
+                .as("twice the same")
+                .isEmpty();
+        assertThat(quorum.addAnswer("c", follower(FIVE, 3))).hasValue(17);
     }
 
     @Test
     void aLeaderThatWasReplacedIsNotBelieved() {
         ReadQuorum quorum = new ReadQuorum(THREE);
-        OptionalLong none = quorum.heard("a", follower(THREE, 5));
+        OptionalLong none = quorum.addAnswer("a", follower(THREE, 5));
 
         assertThat(none).isEmpty();
-        assertThat(quorum.heard("b", new LogPosition(THREE, 4, 17))).isEmpty();
-        assertThat(quorum.heard("c", new LogPosition(THREE, 5, 20))).hasValue(20);
+        assertThat(quorum.addAnswer("b", new LogPosition(THREE, 4, 17))).isEmpty();
+        assertThat(quorum.addAnswer("c", new LogPosition(THREE, 5, 20))).hasValue(20);
     }
 
     @Test
     void otherVotersAndAChangeOfThemDoNotCount() {
         ReadQuorum quorum = new ReadQuorum(THREE);
-        quorum.heard("a", follower(THREE, 4));
+        quorum.addAnswer("a", follower(THREE, 4));
 
-        assertThat(quorum.heard("b", new LogPosition(List.of("a", "b"), 4, 17))).isEmpty();
-        assertThat(quorum.heard("b", new LogPosition(List.of(), 4, 17))).isEmpty();
-        assertThat(quorum.heard("d", new LogPosition(THREE, 4, 17))).isEmpty();
-        assertThat(new ReadQuorum(List.of()).heard("a", new LogPosition(List.of(), 4, 17)))
+        assertThat(quorum.addAnswer("b", new LogPosition(List.of("a", "b"), 4, 17)))
+                .isEmpty();
+        assertThat(quorum.addAnswer("b", new LogPosition(List.of(), 4, 17))).isEmpty();
+        assertThat(quorum.addAnswer("d", new LogPosition(THREE, 4, 17))).isEmpty();
+        assertThat(new ReadQuorum(List.of()).addAnswer("a", new LogPosition(List.of(), 4, 17)))
                 .isEmpty();
     }
 
     @Test
     void aNodeAloneNeedsNobody() {
-        assertThat(new ReadQuorum(List.of("a")).heard("a", new LogPosition(List.of("a"), 4, 17)))
+        assertThat(new ReadQuorum(List.of("a")).addAnswer("a", new LogPosition(List.of("a"), 4, 17)))
                 .hasValue(17);
     }
 
@@ -83,7 +86,7 @@ class ReadQuorumTest {
     void everyReadSeesWhatWasAcknowledgedBefore() {
         int served = 0;
         for (long seed = 0; seed < 500; seed++) {
-            RaftModel model = new RaftModel(seed, voters -> new ReadQuorum(voters)::heard);
+            RaftModel model = new RaftModel(seed, voters -> new ReadQuorum(voters)::addAnswer);
             model.run(3_000);
             assertThat(model.mistakes()).as("seed %d", seed).isEmpty();
             served += model.served();
@@ -105,7 +108,7 @@ class ReadQuorumTest {
                     ReadQuorum quorum = new ReadQuorum(voters);
                     // as if everybody had the same voters
                     return (peer, position) ->
-                            quorum.heard(peer, new LogPosition(voters, position.term(), position.commitIndex()));
+                            quorum.addAnswer(peer, new LogPosition(voters, position.term(), position.commitIndex()));
                 }))
                 .isPresent();
     }

@@ -2,7 +2,7 @@ package io.groupmembership.membership.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.Command.Move;
+import io.groupmembership.membership.Command.ShardMove;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
@@ -24,7 +24,7 @@ class ShardPlannerTest {
             new long[] {1, 1, 1, 0, 0, 0},
             new long[] {0, 0, 2, 0, 0, 0});
 
-    private final ShardPlanner planner = new ShardPlanner(new ScriptedProber().heirCheck());
+    private final ShardPlanner planner = new ShardPlanner(new ScriptedProber().transfereeCheck());
 
     private static Taker taker(long incarnation, int capacity, int held) {
         return new Taker(
@@ -32,7 +32,7 @@ class ShardPlannerTest {
     }
 
     /** Member n avoids the shards in the nth list. */
-    private List<Move> plan(long[] owners, List<List<Integer>> avoided) {
+    private List<ShardMove> plan(long[] owners, List<List<Integer>> avoided) {
         List<Taker> takers = new ArrayList<>();
         for (List<Integer> shards : avoided) {
             long own = takers.size() + 1L;
@@ -51,7 +51,7 @@ class ShardPlannerTest {
     @Test
     void anAvoidedShardGoesToTheEmptiestTakerThatDoesNotAvoidIt() {
         assertThat(plan(new long[] {1, 1, 1, 2, 2, 3, 3, 3}, List.of(List.of(0), List.of(0), List.of())))
-                .containsExactly(new Move(3, List.of(0)));
+                .containsExactly(new ShardMove(3, List.of(0)));
     }
 
     @Test
@@ -66,29 +66,29 @@ class ShardPlannerTest {
         assertThat(plan(new long[] {2, 2, 2, 2}, List.of(List.of(3), List.of())))
                 .isEmpty();
         assertThat(plan(new long[] {0, 2, 2, 2}, List.of(List.of(3), List.of())))
-                .containsExactly(new Move(2, List.of(0)));
+                .containsExactly(new ShardMove(2, List.of(0)));
     }
 
     @Test
     void mendedMembersShareWhatBrokenOnesAvoid() {
         assertThat(plan(new long[] {2, 2, 2, 2}, List.of(List.of(0, 1, 2, 3), List.of(), List.of())))
-                .containsExactly(new Move(3, List.of(3)));
+                .containsExactly(new ShardMove(3, List.of(3)));
     }
 
     @Test
     void theBalanceReturnsNoShardToAMemberThatAvoidsIt() {
         assertThat(plan(new long[] {1, 1, 2, 2, 2, 2}, List.of(List.of(5), List.of())))
-                .containsExactly(new Move(1, List.of(4)));
+                .containsExactly(new ShardMove(1, List.of(4)));
     }
 
     @Test
     void aFreeShardDoesNotWaitForRoomThatAReleaseWillMake() {
-        assertThat(planner.plan(map, 0)).containsExactly(new Move(2, List.of(3, 4, 5)));
+        assertThat(planner.plan(map, 0)).containsExactly(new ShardMove(2, List.of(3, 4, 5)));
     }
 
     @Test
     void aPlanWithoutEffectIsRepeatedOnlyAfterASecond() {
-        List<Move> first = planner.plan(map, 0);
+        List<ShardMove> first = planner.plan(map, 0);
 
         assertThat(planner.plan(map, SECOND - 1)).isEmpty();
         assertThat(planner.isDue(SECOND)).isTrue();

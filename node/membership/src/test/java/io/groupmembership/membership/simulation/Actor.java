@@ -11,7 +11,7 @@ class Actor {
     private boolean paused;
     private boolean suspended;
     private long pausedAtNanos;
-    private int life;
+    private int generation;
     private final Deque<Runnable> packets = new ArrayDeque<>();
     private final Deque<Runnable> timers = new ArrayDeque<>();
 
@@ -25,19 +25,19 @@ class Actor {
         return "place " + place;
     }
 
-    boolean runs() {
+    boolean isRunning() {
         return alive && !paused;
     }
 
-    int life() {
-        return life;
+    int generation() {
+        return generation;
     }
 
     /** It ends; what was meant for this life never happens. */
     void die() {
         alive = false;
         paused = false;
-        life++;
+        generation++;
         packets.clear();
         timers.clear();
     }
@@ -67,12 +67,12 @@ class Actor {
     }
 
     private void run(Deque<Runnable> what) {
-        for (int left = what.size(); left > 0 && runs(); left--) {
+        for (int left = what.size(); left > 0 && isRunning(); left--) {
             what.removeFirst().run();
         }
     }
 
-    void take(boolean packet, Runnable action) {
+    void deliver(boolean packet, Runnable action) {
         if (!alive) {
             return;
         }

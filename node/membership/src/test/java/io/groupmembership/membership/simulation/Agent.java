@@ -56,10 +56,10 @@ class Agent extends Client implements Life.Links, Remarks {
     private static final int MAX_ROUNDS = 200;
     private static final Pattern BACKOFF = Pattern.compile("Joining again in (\\d+) s");
 
-    final AgentOptions options;
+    final SimulatedAgentOptions options;
     final AgentState state;
     final AgentCalls calls;
-    final Outliver outliver;
+    final SupervisorModel supervisor;
 
     /** Whether it knows outages, late goodbyes and lasting drains. Only plans with those have such agents. */
     final boolean isCurrent;
@@ -85,7 +85,7 @@ class Agent extends Client implements Life.Links, Remarks {
     private final World world;
 
     /** Those whose processes may live. */
-    private final List<Launcher> launchers = new ArrayList<>();
+    private final List<LauncherModel> launchers = new ArrayList<>();
 
     /** The open requests of the local API. Each answers if it can, and returns whether it is over. */
     private final List<BooleanSupplier> requests = new ArrayList<>();
@@ -117,7 +117,7 @@ class Agent extends Client implements Life.Links, Remarks {
         super(simulation, place, number, group, memberId, clock);
         this.simulation = simulation;
         this.world = simulation.world;
-        options = AgentOptions.draw(simulation, this, ofPod.isPresent());
+        options = SimulatedAgentOptions.draw(simulation, this, ofPod.isPresent());
         isReleased = simulation.plan.checksLiveness()
                 && new SplittableRandom(simulation.plan.seed() + memberId.hashCode()).nextInt(6) == 0;
         rules = isReleased ? ReleasedRules.ALL : simulation.parts;
@@ -125,7 +125,7 @@ class Agent extends Client implements Life.Links, Remarks {
                 || (simulation.plan.outlasts()
                         && simulation.releases == Simulation.Releases.CURRENT
                         && (simulation.isCalm() || new SplittableRandom(number + 5).nextInt(6) > 0));
-        outliver = new Outliver(simulation, this);
+        supervisor = new SupervisorModel(simulation, this);
         state = simulation.parts.agentState(options, parts(ofPod.orElseGet(Lending::new)), this, clockNow());
         calls = new AgentCalls(simulation, this);
         if (simulation.hasApplications) {
@@ -154,7 +154,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
             @Override
             protected Duration idlePatience() {
-                return simulation.parts.idlePatience(super.idlePatience());
+                return simulation.parts.idleTimeout(super.idlePatience());
             }
 
             @Override
@@ -184,7 +184,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
             @Override
             protected LateGoodbyes goodbyes(AgentState agent) {
-                return rules.lateGoodbyes(agent);
+                return rules.leaseRelease(agent);
             }
 
             @Override
@@ -247,9 +247,9 @@ class Agent extends Client implements Life.Links, Remarks {
             startApplication();
         }
         if (isCurrent) {
-            state.goodbyes().begin(ofPredecessor(), outliver::record);
+            state.goodbyes().begin(ofPredecessor(), supervisor::record);
         }
-        tell(agent -> agent.life().begin(this));
+        update(agent -> agent.life().begin(this));
         if (options.isLeased() && !hasLease()) {
             pretendToHaveALease();
         }
@@ -261,13 +261,13 @@ class Agent extends Client implements Life.Links, Remarks {
 
     private void pretendToHaveALease() {
         world.timer(this, world.now() + World.SECOND / 2, this::pretendToHaveALease);
-        tell(agent -> agent.confirmed(agent.now().incarnation(), clockNow() + World.SECOND, DatagramPath.UDP));
+        update(agent -> agent.confirmed(agent.now().incarnation(), clockNow() + World.SECOND, DatagramPath.UDP));
     }
 
     // ---- the threads
 
     /** Call this on one of the agent's threads. */
-    void tell(Consumer<AgentState> input) {
+    void update(Consumer<AgentState> input) {
         if (!alive) {
             return;
         }
@@ -280,8 +280,8 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     /** An input from another process of its machine. */
-    void tellIn(long nanos, Consumer<AgentState> input) {
-        world.timer(this, world.now() + nanos, () -> tell(input));
+    void deliverLocalInput(long nanos, Consumer<AgentState> input) {
+        world.timer(this, world.now() + nanos, () -> update(input));
     }
 
     private void settle() {
@@ -295,11 +295,11 @@ class Agent extends Client implements Life.Links, Remarks {
             calls.sendWhatIsDue();
             requests.removeIf(BooleanSupplier::getAsBoolean);
             if (state.check().isDue()) {
-                tellIn(
+                deliverLocalInput(
                         world.between(World.MILLI, 50 * World.MILLI),
                         agent -> agent.check().checked(failure()));
             }
-            while (alive && state.commands().next().map(this::carryOut).isPresent()) {
+            while (alive && state.commands().next().map(this::execute).isPresent()) {
                 state.at(clockNow());
                 version = -1;
             }
@@ -329,10 +329,10 @@ class Agent extends Client implements Life.Links, Remarks {
         BACKOFF.matcher(text)
                 .results()
                 .forEach(match -> backoffEndsNanos = world.now() + Long.parseLong(match.group(1)) * World.SECOND);
-        world.tell(() -> name() + ": " + text);
+        world.trace(() -> name() + ": " + text);
         fencedNanos = text.startsWith("fenced ") ? clockNow() : fencedNanos;
         if (text.startsWith("fenced ") || text.startsWith("stopping the command, because")) {
-            simulation.liveness.ifPresent(liveness -> liveness.harm.leaseRanOut(this));
+            simulation.liveness.ifPresent(liveness -> liveness.harm.onLeaseExpired(this));
         }
         if (state.leaseEnd().filter(endNanos -> endNanos - clockNow() <= 0).isPresent()) {
             throw new Violation("output: " + name() + " says '" + text + "' before it says that it is fenced");
@@ -349,7 +349,7 @@ class Agent extends Client implements Life.Links, Remarks {
     @Override
     public void adopt(long incarnation, Optional<HeartbeatKey> key) {
         if (heartbeat.adopt(incarnation)) {
-            simulation.checks.adopted(this);
+            simulation.checks.onAdopted(this);
         }
     }
 
@@ -364,7 +364,7 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     @Override
-    MemberSpec described(MemberSpec spec) {
+    MemberSpec withReadiness(MemberSpec spec) {
         return switch (options.role()) {
             case UNCHECKED -> spec;
             case LEADS_WHEN_READY -> spec.leadingWhenReady();
@@ -394,8 +394,8 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     @Override
-    void heardOf(long incarnation, News news, long intervalNanos) {
-        tell(agent -> {
+    void onPingAnswered(long incarnation, StateHint news, long intervalNanos) {
+        update(agent -> {
             agent.pinged(
                     incarnation, isReleased ? OwnState.NEEDS_STREAM : news.fingerprint(), intervalNanos, host.pingPath);
             agent.heardOf(incarnation, news.view(), news.ownPosition(), intervalNanos);
@@ -404,15 +404,15 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     void expectWork() {
-        tell(agent -> agent.life().expectWork());
+        update(agent -> agent.life().expectWork());
     }
 
     @Override
-    void granted(Address from, News news, long leaseNanos) {
+    void onLeaseGranted(Address from, StateHint news, long leaseNanos) {
         if (!hasLease()) {
             return;
         }
-        tell(agent -> {
+        update(agent -> {
             agent.heardOf(from.incarnation(), news.view(), news.ownPosition(), 0);
             agent.application().granted(leaseNanos, from.seat() != SeatHeartbeats.ONLY_SEAT);
             agent.confirmed(from.incarnation(), clockNow() + heartbeat.leftNanos(clockNow()), DatagramPath.UDP);
@@ -424,13 +424,13 @@ class Agent extends Client implements Life.Links, Remarks {
         if (!isCurrent || isReleased) {
             return Availability.AVAILABLE;
         }
-        tell(_ -> {});
+        update(_ -> {});
         return simulation.parts.availability(state.availability().now());
     }
 
     @Override
-    boolean believes() {
-        return super.believes() || hasValidLease();
+    boolean believesItIsMember() {
+        return super.believesItIsMember() || hasValidLease();
     }
 
     @Override
@@ -456,7 +456,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
     void repeatJoin() {
         calls.forgetIdleMoves();
-        tell(agent -> agent.life().askForKey());
+        update(agent -> agent.life().askForKey());
     }
 
     void silenceStream() {
@@ -470,7 +470,7 @@ class Agent extends Client implements Life.Links, Remarks {
         return OptionalLong.empty();
     }
 
-    /** Call this within {@link #tell}. */
+    /** Call this within {@link #update}. */
     void hold(BooleanSupplier request) {
         requests.add(request);
         world.timer(this, world.now(), this::settle);
@@ -479,9 +479,9 @@ class Agent extends Client implements Life.Links, Remarks {
     /** An application asks for no more work. */
     void drainItself() {
         long incarnation = heartbeat.incarnation();
-        ask(calls.amend(incarnation, new Amendment.Drained(true)), result -> {
+        request(calls.amend(incarnation, new Amendment.Drained(true)), result -> {
             if (result instanceof Result.Amended && incarnation == heartbeat.incarnation()) {
-                tell(AgentState::stepDown);
+                update(AgentState::stepDown);
             }
         });
     }
@@ -520,19 +520,19 @@ class Agent extends Client implements Life.Links, Remarks {
         return healthy && applicationRuns ? Optional.empty() : Optional.of("it hangs");
     }
 
-    List<Leader> leaders() {
-        List<Leader> all = new ArrayList<>(applications);
+    List<LeaderProcess> leaders() {
+        List<LeaderProcess> all = new ArrayList<>(applications);
         all.addAll(launchers);
         return all;
     }
 
-    private Commands.Order carryOut(Commands.Order order) {
+    private Commands.Order execute(Commands.Order order) {
         switch (order) {
             case Commands.Order.Start start -> launch(start);
             case Commands.Order.Exit exit -> {
-                world.tell(() -> name() + " exits with " + exit.code());
+                world.trace(() -> name() + " exits with " + exit.code());
                 if (!state.goodbyes().isLeftToSupervisor()) {
-                    outliver.die();
+                    supervisor.die();
                 }
                 die();
             }
@@ -542,19 +542,19 @@ class Agent extends Client implements Life.Links, Remarks {
 
     private void launch(Commands.Order.Start start) {
         long token = Long.parseLong(start.variables().getOrDefault("GM_FENCING_TOKEN", "0"));
-        Launcher launcher = new Launcher(
+        LauncherModel launcher = new LauncherModel(
                 simulation,
                 this,
                 options.whileLeader().isPresent() ? token : 0,
                 start.times(),
-                status -> tellIn(world.delay(), _ -> start.run().reported(status)));
+                status -> deliverLocalInput(world.delay(), _ -> start.run().reported(status)));
         launchers.add(launcher);
-        outliver.runStarts();
-        launcher.whenOver(outliver::runEnded);
+        supervisor.runStarts();
+        launcher.whenOver(supervisor::runEnded);
         launcher.whenEnded(() -> launchers.remove(launcher));
         start.run().started(launcher);
         if (options.whileLeader().isPresent()) {
-            simulation.leadChecks.told(launcher);
+            simulation.leadChecks.onToldToLead(launcher);
         } else if (options.perShard().isPresent()) {
             Grant grant = new Grant(
                     Integer.parseInt(Objects.requireNonNull(start.variables().get("GM_SHARD"))), token);
@@ -574,12 +574,12 @@ class Agent extends Client implements Life.Links, Remarks {
 
     /** The first process of one of its commands exits. */
     void crashCommand() {
-        launchers.stream().findFirst().ifPresent(Launcher::exit);
+        launchers.stream().findFirst().ifPresent(LauncherModel::exit);
     }
 
     void breakShards() {
         isBroken = !workers.isEmpty();
-        launchers.stream().filter(_ -> options.perShard().isPresent()).toList().forEach(Launcher::crash);
+        launchers.stream().filter(_ -> options.perShard().isPresent()).toList().forEach(LauncherModel::crash);
     }
 
     // ---- the end
@@ -589,8 +589,8 @@ class Agent extends Client implements Life.Links, Remarks {
         boolean wasAlive = alive;
         super.die();
         if (wasAlive && simulation.plan.hasAllFeatures()) {
-            List.copyOf(launchers).forEach(Launcher::agentIsGone);
-            outliver.look();
+            List.copyOf(launchers).forEach(LauncherModel::agentIsGone);
+            supervisor.poll();
         }
     }
 
@@ -602,8 +602,8 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     void dieWithApplication() {
-        outliver.die();
-        List.copyOf(launchers).forEach(Launcher::kill);
+        supervisor.die();
+        List.copyOf(launchers).forEach(LauncherModel::kill);
         applications.forEach(Application::die);
         endApplication();
         die();
@@ -611,7 +611,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     void leave() {
-        wants = false;
-        tellIn(0, agent -> agent.commands().signalled(Signal.TERM));
+        wantsMembership = false;
+        deliverLocalInput(0, agent -> agent.commands().signalled(Signal.TERM));
     }
 }

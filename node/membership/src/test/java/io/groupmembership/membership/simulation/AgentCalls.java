@@ -2,8 +2,8 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
-import io.groupmembership.membership.LateGoodbye;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.LeaseReleaseRule;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinResponse;
@@ -100,10 +100,10 @@ final class AgentCalls {
         AgentState state = agent.state;
         state.life().next().ifPresent(this::run);
         state.life().lead().next().ifPresent(request -> sendStep(request.incarnation(), request.content()));
-        state.goodbyes().next().ifPresent(this::sayLateGoodbye);
+        state.goodbyes().next().ifPresent(this::sendLeaseRelease);
         state.shards().nextStream().ifPresent(this::followLists);
         state.shards().reports().next().ifPresent(report -> {
-            world.tell(() -> agent.name() + " sends " + report.content());
+            world.trace(() -> agent.name() + " sends " + report.content());
             send(
                     state.shards().reports(),
                     new Command.ReportShards(
@@ -119,13 +119,13 @@ final class AgentCalls {
     private void run(Errand errand) {
         switch (errand) {
             case Errand.ChooseAddress choose ->
-                agent.tellIn(0, _ -> choose.joining().chose(new Addresses("", "", "", false)));
+                agent.deliverLocalInput(0, _ -> choose.joining().chose(new Addresses("", "", "", false)));
             case Errand.AskApplication _ ->
-                agent.tellIn(0, state -> state.life().applicationAsked(Optional.empty()));
+                agent.deliverLocalInput(0, state -> state.life().applicationAsked(Optional.empty()));
             case Errand.Join join -> join(join.joining(), join.request());
             case Errand.Follow follow -> follow(follow);
-            case Errand.SayGoodbye goodbye -> sayGoodbye(goodbye);
-            case Errand.End _ -> agent.wants = false;
+            case Errand.SayGoodbye goodbye -> sendLeave(goodbye);
+            case Errand.End _ -> agent.wantsMembership = false;
         }
     }
 
@@ -145,7 +145,7 @@ final class AgentCalls {
         AtomicBoolean over = new AtomicBoolean();
         Consumer<Reply> finish = reply -> {
             if (!over.getAndSet(true)) {
-                agent.tell(_ -> tryAnotherIf(taker.test(reply), at));
+                agent.update(_ -> tryAnotherIf(taker.test(reply), at));
             }
         };
         Runnable fail = () -> finish.accept(new Reply(0, Optional.empty(), connects));
@@ -176,7 +176,7 @@ final class AgentCalls {
     }
 
     /** An earlier attempt may wait in the socket of a paused node. */
-    private void maybeAgainLater(Runnable request) {
+    private void maybeDuplicateLater(Runnable request) {
         if (world.chance(0.5)) {
             world.after(world.between(0, 25 * World.SECOND), request);
         }
@@ -187,7 +187,7 @@ final class AgentCalls {
             repeated.answered(Optional.of("no answer").filter(_ -> reply.result.isEmpty()));
             return reply.result.isEmpty();
         });
-        maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
+        maybeDuplicateLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
     Command amend(long incarnation, Amendment amendment) {
@@ -197,7 +197,7 @@ final class AgentCalls {
     // ---- the lead
 
     private void sendStep(long incarnation, Step step) {
-        world.tell(() -> agent.name() + " sends " + step);
+        world.trace(() -> agent.name() + " sends " + step);
         switch (step) {
             case Step.GiveUp up -> giveUp(incarnation, up.token());
             case Step.Report report ->
@@ -214,7 +214,7 @@ final class AgentCalls {
             case OLD_NODES -> {
                 Command command = amend(incarnation, new Amendment.Leads(false));
                 if (simulation.parts.oldRequestHasKey()) {
-                    simulation.log.setKey(command, new Request.IdempotencyKey(agent.number, token, 0));
+                    simulation.log.setKey(command, new CommandRequest.IdempotencyKey(agent.number, token, 0));
                 }
                 send(lead, command);
             }
@@ -223,8 +223,8 @@ final class AgentCalls {
                 Runnable request = () -> world.message(
                         agent.place, at.place, at, () -> at.oldAgentGivesUp(agent.group, agent.memberId, incarnation));
                 request.run();
-                maybeAgainLater(request);
-                agent.tellIn(REQUEST_NANOS, _ -> lead.answered(Optional.of("no answer")));
+                maybeDuplicateLater(request);
+                agent.deliverLocalInput(REQUEST_NANOS, _ -> lead.answered(Optional.of("no answer")));
             }
         }
     }
@@ -245,12 +245,13 @@ final class AgentCalls {
 
     void repeat(Joining.Request join) {
         if (simulation.plan.checksLiveness() && !(node.alive && agent.host.sendsRequests())) {
-            agent.tellIn(CONNECT_NANOS, state -> state.podApplication().checked(0));
+            agent.deliverLocalInput(
+                    CONNECT_NANOS, state -> state.podApplication().checked(0));
         }
         deliver(
                 node,
                 command(join),
-                reply -> agent.tellIn(
+                reply -> agent.deliverLocalInput(
                         World.MILLI, state -> state.podApplication().checked(reply.status)));
     }
 
@@ -260,7 +261,7 @@ final class AgentCalls {
             UUID key = UUID.fromString(request.key());
             simulation.log.setKey(
                     command,
-                    new Request.IdempotencyKey(key.getMostSignificantBits(), key.getLeastSignificantBits(), 0));
+                    new CommandRequest.IdempotencyKey(key.getMostSignificantBits(), key.getLeastSignificantBits(), 0));
         }
         agent.state.life().lane().abortsBy(call(command, JOIN_NANOS, reply -> {
             if (reply.status == 0) {
@@ -270,7 +271,7 @@ final class AgentCalls {
                     .map(joins -> ((Result.Joins) joins).results().getFirst())
                     .orElse(null)) {
                 case Result.Joined in -> {
-                    simulation.checks.answered(in.incarnation(), Objects.requireNonNull(request.instance()));
+                    simulation.checks.onJoinAnswered(in.incarnation(), Objects.requireNonNull(request.instance()));
                     accept(joining, in);
                     yield false;
                 }
@@ -319,12 +320,12 @@ final class AgentCalls {
         return joining.refused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
     }
 
-    private void sayGoodbye(Errand.SayGoodbye errand) {
+    private void sendLeave(Errand.SayGoodbye errand) {
         Self self = errand.request().self();
         OptionalLong incarnation = OptionalLong.of(self.incarnation());
-        world.tell(() -> agent.name() + " says " + errand.request().kind());
+        world.trace(() -> agent.name() + " says " + errand.request().kind());
         if (errand.request().kind() == Leaving.Kind.LEAVE) {
-            simulation.stopCommands.saysGoodbye(self.incarnation());
+            simulation.stopCommands.onLeave(self.incarnation());
         }
         Command command = switch (errand.request().kind()) {
             case WITHDRAW -> new Command.Withdraw(agent.group, agent.memberId, self.instance());
@@ -343,40 +344,40 @@ final class AgentCalls {
                                         ? 202
                                         : reply.status,
                                 ""));
-        maybeAgainLater(() -> deliver(anyNode(), command, _ -> {}));
+        maybeDuplicateLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
-    private void sayLateGoodbye(LateGoodbyes.Promised promised) {
+    private void sendLeaseRelease(LateGoodbyes.Promised promised) {
         Node at = node;
         AtomicBoolean over = new AtomicBoolean();
         Consumer<Optional<String>> finish = failure -> {
             if (!over.getAndSet(true)) {
                 tryAnotherIf(failure.isPresent(), at);
-                agent.tell(state -> state.goodbyes().answered(failure));
+                agent.update(state -> state.goodbyes().answered(failure));
             }
         };
         world.timer(agent, world.now() + REQUEST_NANOS, () -> finish.accept(Optional.of("no answer")));
-        sayLateGoodbye(
+        sendLeaseRelease(
                 simulation,
                 agent,
                 at,
                 promised,
                 () -> world.message(at.place, agent.place, agent, () -> finish.accept(Optional.empty())));
-        maybeAgainLater(() -> sayLateGoodbye(simulation, agent, anyNode(), promised, () -> {}));
+        maybeDuplicateLater(() -> sendLeaseRelease(simulation, agent, anyNode(), promised, () -> {}));
     }
 
     /** From the machine of this agent. */
-    static void sayLateGoodbye(
+    static void sendLeaseRelease(
             Simulation simulation, Agent from, Node at, LateGoodbyes.Promised promised, Runnable answer) {
-        simulation.world.tell(() -> "a late goodbye for " + from.memberId + " goes to " + at.name());
-        simulation.checks.saidFenced(from, promised.instance());
-        simulation.stopCommands.saysGoodbye(promised.incarnation());
-        if (!from.host.sendsRequests() || simulation.conditions.lacksApiServer(from)) {
+        simulation.world.trace(() -> "a late goodbye for " + from.memberId + " goes to " + at.name());
+        simulation.checks.onLeaseReleased(from, promised.instance());
+        simulation.stopCommands.onLeave(promised.incarnation());
+        if (!from.host.sendsRequests() || simulation.groundTruth.lacksApiServer(from)) {
             return;
         }
         simulation.world.message(from.place, at.place, at, () -> {
             if (at.isUpToDate()) {
-                LateGoodbye.target(
+                LeaseReleaseRule.removal(
                                 from.group,
                                 at.state.member(from.group, from.memberId),
                                 promised.instance(),
@@ -410,18 +411,18 @@ final class AgentCalls {
             if (hastyIdleMoves > 1) {
                 throw new Violation("idle storm: " + agent.name() + " has no work, and gives nodes no time to answer");
             }
-            world.timer(agent, world.now(), () -> broke(opened));
+            world.timer(agent, world.now(), () -> onStreamBroken(opened));
         });
     }
 
-    void received(ViewStream from, GroupEvent event) {
+    void onReceived(ViewStream from, GroupEvent event) {
         if (!from.equals(stream)) {
             return;
         }
         GroupEvent seen = event.view() > skippedView || event.leftReason() != null
                 ? event
                 : new GroupEvent(event.full(), event.view(), null, event.listed(), null, null, false);
-        agent.tell(_ -> {
+        agent.update(_ -> {
             from.following.progressed();
 
             boolean goesOn = from.following.received(seen);
@@ -434,9 +435,9 @@ final class AgentCalls {
         });
     }
 
-    void broke(ViewStream broken) {
+    void onStreamBroken(ViewStream broken) {
         if (broken.equals(stream)) {
-            agent.tell(_ -> end(broken));
+            agent.update(_ -> end(broken));
         }
     }
 
@@ -468,7 +469,7 @@ final class AgentCalls {
 
     void breakStream() {
         if (stream != null) {
-            broke(stream);
+            onStreamBroken(stream);
         }
     }
 
@@ -485,7 +486,7 @@ final class AgentCalls {
         listing = incarnation;
         agent.state.shards().lane().abortsBy(() -> {
             listing = 0;
-            agent.tellIn(0, state -> state.shards().streamEnded(Optional.empty(), false));
+            agent.deliverLocalInput(0, state -> state.shards().streamEnded(Optional.empty(), false));
         });
         fetchList(incarnation);
     }
@@ -502,7 +503,7 @@ final class AgentCalls {
         }
     }
 
-    void listChanged(Node at) {
+    void onListChanged(Node at) {
         if (at.equals(listed) && listing != 0) {
             world.timer(at, world.now(), () -> sendList(at));
         }
@@ -516,6 +517,6 @@ final class AgentCalls {
                         from.place,
                         agent.place,
                         agent,
-                        () -> agent.tell(state -> state.shards().listed(incarnation, list))));
+                        () -> agent.update(state -> state.shards().listed(incarnation, list))));
     }
 }

@@ -11,7 +11,7 @@ class AgentSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("agents", Plan::ofAgents, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("agents", Plan::ofAgents, 0, QUICK_SEEDS))
                 .isGreaterThan(20L * QUICK_SEEDS);
     }
 

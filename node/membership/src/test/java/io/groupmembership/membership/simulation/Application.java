@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A process that asks its agent whether it leads, and relies on each answer for as long as the answer says. */
-class Application extends Actor implements Leader {
+class Application extends Actor implements LeaderProcess {
     private static final long POLL_NANOS = 500 * World.MILLI;
 
     /** How it asks. */
@@ -83,7 +83,7 @@ class Application extends Actor implements Leader {
         Readers.Reader closed = stream;
         stream = null;
         if (closed != null) {
-            agent.tellIn(World.MILLI, _ -> closed.disconnected());
+            agent.deliverLocalInput(World.MILLI, _ -> closed.disconnected());
         }
     }
 
@@ -91,7 +91,7 @@ class Application extends Actor implements Leader {
     void close() {
         String name = reader;
         die();
-        agent.tellIn(world.delay(), state -> state.readers().close(name));
+        agent.deliverLocalInput(world.delay(), state -> state.readers().close(name));
     }
 
     @Override
@@ -110,9 +110,9 @@ class Application extends Actor implements Leader {
     private void poll() {
         if (agent.alive) {
             world.timer(this, world.now() + POLL_NANOS, this::poll);
-            int life = life();
+            int life = generation();
             OptionalLong started = agent.startedNanos();
-            agent.tellIn(
+            agent.deliverLocalInput(
                     world.delay(),
                     state -> send(
                             life,
@@ -146,9 +146,9 @@ class Application extends Actor implements Leader {
     }
 
     private void connect() {
-        int life = life();
-        agent.tellIn(world.delay(), state -> {
-            if (life == life()) {
+        int life = generation();
+        agent.deliverLocalInput(world.delay(), state -> {
+            if (life == generation()) {
                 Readers.Reader opened = state.readers().open(reader, agent.startedNanos(), work());
                 stream = opened;
                 agent.hold(() -> {
@@ -166,7 +166,7 @@ class Application extends Actor implements Leader {
                 && !agent.state.application().isPassing()) {
             throw new Violation("readiness: " + agent.name() + " says that it leads, but its check fails");
         }
-        if (life == life()) {
+        if (life == generation()) {
             lastArrivalNanos = Math.max(lastArrivalNanos, world.now() + world.delay());
             world.timer(this, lastArrivalNanos, () -> {
                 asMember = answer.self().state() == MemberState.MEMBER ? answer : asMember;
@@ -186,7 +186,7 @@ class Application extends Actor implements Leader {
         } else if (answer.self().leads()) {
             token = answer.self().token();
             untilNanos = Objects.requireNonNull(answer.self().leaseEndsNanos());
-            simulation.leadChecks.told(this);
+            simulation.leadChecks.onToldToLead(this);
         } else if (world.chance(0.5)) {
             // otherwise another of its threads still relies on the earlier answer
             token = 0;
@@ -195,9 +195,9 @@ class Application extends Actor implements Leader {
 
     final void acknowledge(long receipt) {
         String name = reader;
-        agent.tellIn(world.delay(), state -> state.readers().acknowledge(name, receipt));
+        agent.deliverLocalInput(world.delay(), state -> state.readers().acknowledge(name, receipt));
         // a repetition that arrives late
-        agent.tellIn(World.SECOND, state -> state.readers().acknowledge(name, receipt));
+        agent.deliverLocalInput(World.SECOND, state -> state.readers().acknowledge(name, receipt));
     }
 
     /** It stops, and sends its token although nobody has asked for anything. It leads on with the next answer. */

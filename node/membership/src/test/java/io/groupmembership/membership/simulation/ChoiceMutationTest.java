@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import io.groupmembership.membership.lead.LeadPlanner;
-import io.groupmembership.membership.state.LeadMistake;
+import io.groupmembership.membership.state.LeadRuleMutation;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
 import java.util.List;
@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ChoiceMutationTest {
     private static final int SEEDS = 500;
 
-    private static Parts with(LeadMistake mistake) {
+    private static Parts with(LeadRuleMutation mistake) {
         return new Parts() {
             @Override
-            public LeadMistake leadMistake() {
+            public LeadRuleMutation leadMistake() {
                 return mistake;
             }
         };
@@ -32,9 +32,10 @@ class ChoiceMutationTest {
 
     static List<LeadMutation> mutations() {
         return List.of(
-                new LeadMutation("the heir moves forward", "tokens", with(LeadMistake.HEIR_MOVES_FORWARD)),
-                new LeadMutation("nobody is passed over", "choice", with(LeadMistake.NOBODY_IS_PASSED_OVER)),
-                new LeadMutation("the lead is taken at once", "two leaders", with(LeadMistake.LEADER_IS_NOT_ASKED)),
+                new LeadMutation("the heir moves forward", "tokens", with(LeadRuleMutation.HEIR_MOVES_FORWARD)),
+                new LeadMutation("nobody is passed over", "choice", with(LeadRuleMutation.NOBODY_IS_PASSED_OVER)),
+                new LeadMutation(
+                        "the lead is taken at once", "two leaders", with(LeadRuleMutation.LEADER_IS_NOT_ASKED)),
                 new LeadMutation("the agent ignores the request", "choice", new Parts() {
                     @Override
                     Candidacy candidacy(long incarnation, LongSupplier clock) {
@@ -46,8 +47,8 @@ class ChoiceMutationTest {
                 }),
                 new LeadMutation("priorities are ignored", "choice", new Parts() {
                     @Override
-                    LeadPlanner leadPlanner(HeirCheck heirs) {
-                        return new LeadPlanner(heirs) {
+                    LeadPlanner leadPlanner(TransfereeCheck transferees) {
+                        return new LeadPlanner(transferees) {
                             @Override
                             public Optional<Command.MoveLead> plan(GroupView view, long nowNanos) {
                                 return Optional.empty();
@@ -57,8 +58,8 @@ class ChoiceMutationTest {
                 }),
                 new LeadMutation("the lead is taken back at once", "flapping", new Parts() {
                     @Override
-                    LeadPlanner leadPlanner(HeirCheck heirs) {
-                        return new LeadPlanner(heirs) {
+                    LeadPlanner leadPlanner(TransfereeCheck transferees) {
+                        return new LeadPlanner(transferees) {
                             @Override
                             protected long waitNanos() {
                                 return 0;

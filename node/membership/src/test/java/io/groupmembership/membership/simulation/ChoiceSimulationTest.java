@@ -11,7 +11,7 @@ class ChoiceSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("choices", Plan::ofChoices, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("choices", Plan::ofChoices, 0, QUICK_SEEDS))
                 .isGreaterThan(4L * QUICK_SEEDS);
     }
 

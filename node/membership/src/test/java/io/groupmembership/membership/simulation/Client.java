@@ -47,13 +47,13 @@ class Client extends Actor {
     UUID instance;
 
     /** Whether it still wants to be in. */
-    boolean wants = true;
+    boolean wantsMembership = true;
 
     /** Whether it has said that it leaves. */
     boolean left;
 
     private OptionalLong replaces = OptionalLong.empty();
-    private int asking;
+    private int joinAttempt;
     private final long[] lastAcks = new long[SeatHeartbeats.LAST_SEAT + 1];
     private long quietNanos;
 
@@ -67,7 +67,7 @@ class Client extends Actor {
         this.world = simulation.world;
         this.group = group;
         this.memberId = memberId;
-        this.host = simulation.conditions.host(memberId);
+        this.host = simulation.groundTruth.host(memberId);
         this.heartbeat = simulation.parts.seatHeartbeats(this::clockNow);
         SplittableRandom ofAgent = new SplittableRandom(number + 2);
         this.isOld =
@@ -85,13 +85,13 @@ class Client extends Actor {
         return clock.at(world.now());
     }
 
-    boolean believes() {
+    boolean believesItIsMember() {
         return alive && !left && hasLease() && heartbeat.isValid(clockNow());
     }
 
     /** Whether it has all that a member can have. */
     boolean isServed() {
-        return believes();
+        return believesItIsMember();
     }
 
     /** Whether it waits with its next join, or has only just joined again. */
@@ -100,10 +100,10 @@ class Client extends Actor {
     }
 
     /** It has answered a ping. */
-    void heardOf(long incarnation, News news, long intervalNanos) {}
+    void onPingAnswered(long incarnation, StateHint hint, long intervalNanos) {}
 
     /** A confirmation has granted this lease. */
-    void granted(Address from, News news, long leaseNanos) {}
+    void onLeaseGranted(Address from, StateHint hint, long leaseNanos) {}
 
     void dieWithApplication() {
         die();
@@ -132,54 +132,54 @@ class Client extends Actor {
 
     void start() {
         join();
-        world.timer(this, world.now() + World.SECOND, this::look);
+        world.timer(this, world.now() + World.SECOND, this::pollMembership);
     }
 
     /** Adds what the member says about its readiness. */
-    MemberSpec described(MemberSpec spec) {
+    MemberSpec withReadiness(MemberSpec spec) {
         return spec;
     }
 
     /** Sends a request to any node. */
-    void ask(Command command, Consumer<Result> answer) {
+    void request(Command command, Consumer<Result> answer) {
         simulation.request(this, command, answer);
     }
 
     final Command joinOf(UUID asking, Map<String, String> metadata, OptionalLong replaced, boolean drained) {
-        simulation.checks.asked(group, memberId, asking);
+        simulation.checks.onJoinRequested(group, memberId, asking);
         String address = "h:" + (PORT + place);
-        MemberSpec spec = described(MemberSpec.of(memberId, address, mode, address, Optional.of(asking), metadata));
+        MemberSpec spec = withReadiness(MemberSpec.of(memberId, address, mode, address, Optional.of(asking), metadata));
         return new Command.Join(group, List.of(new Command.Joiner(drained ? spec.joiningDrained() : spec, replaced)));
     }
 
     private void join() {
-        int attempt = ++asking;
+        int attempt = ++joinAttempt;
         UUID asked = instance;
-        ask(
+        request(
                 joinOf(asked, Map.of(), replaces, false),
-                result -> answered(
+                result -> onJoinAnswered(
                         attempt, asked, ((Result.Joins) result).results().getFirst()));
         world.timer(this, world.now() + 2 * World.SECOND, () -> {
-            if (asking == attempt && wants) {
+            if (joinAttempt == attempt && wantsMembership) {
                 join();
             }
         });
     }
 
-    private void answered(int attempt, UUID asked, Result result) {
-        if (!wants || !asked.equals(instance)) {
+    private void onJoinAnswered(int attempt, UUID asked, Result result) {
+        if (!wantsMembership || !asked.equals(instance)) {
             return;
         }
         switch (result) {
             case Result.Joined in -> {
-                simulation.checks.answered(in.incarnation(), asked);
+                simulation.checks.onJoinAnswered(in.incarnation(), asked);
                 boolean isNew = heartbeat.adopt(in.incarnation());
                 if (isNew) {
-                    simulation.checks.adopted(this);
+                    simulation.checks.onAdopted(this);
                     quietNanos = clockNow();
                 }
-                if (attempt == asking) {
-                    asking++;
+                if (attempt == joinAttempt) {
+                    joinAttempt++;
                 }
             }
             case Result.Refused refused -> {
@@ -191,7 +191,7 @@ class Client extends Actor {
                             replaces = OptionalLong.of(refused.number());
                         }
                     }
-                    case MEMBERSHIP_ENDED -> anew();
+                    case MEMBERSHIP_ENDED -> rejoinAsNewInstance();
                     default -> {}
                 }
             }
@@ -200,11 +200,11 @@ class Client extends Actor {
     }
 
     private void giveWay() {
-        wants = false;
+        wantsMembership = false;
         heartbeat.end();
     }
 
-    private void anew() {
+    private void rejoinAsNewInstance() {
         heartbeat.end();
         instance = newInstance();
         replaces = OptionalLong.empty();
@@ -212,9 +212,9 @@ class Client extends Actor {
     }
 
     /** Now and then it looks whether it is still in; a member that is fenced for long asks by joining again. */
-    private void look() {
-        world.timer(this, world.now() + World.SECOND, this::look);
-        if (!wants || heartbeat.incarnation() == 0) {
+    private void pollMembership() {
+        world.timer(this, world.now() + World.SECOND, this::pollMembership);
+        if (!wantsMembership || heartbeat.incarnation() == 0) {
             return;
         }
         if (heartbeat.isValid(clockNow())) {
@@ -227,15 +227,15 @@ class Client extends Actor {
 
     /** Its process ends well: it says that it goes, and believes in nothing from then on. */
     void leave() {
-        wants = false;
+        wantsMembership = false;
         long incarnation = heartbeat.incarnation();
         heartbeat.end();
         left = true;
-        Command goodbye = incarnation > 0 && random.nextBoolean()
+        Command leave = incarnation > 0 && random.nextBoolean()
                 ? new Command.Leave(group, memberId, OptionalLong.of(incarnation))
                 : new Command.Withdraw(group, memberId, instance);
-        ask(goodbye, result -> {});
-        world.timer(this, world.now() + World.SECOND, () -> ask(goodbye, result -> {}));
+        request(leave, result -> {});
+        world.timer(this, world.now() + World.SECOND, () -> request(leave, result -> {}));
     }
 
     // ---- heartbeats
@@ -244,7 +244,7 @@ class Client extends Actor {
     record Address(Node monitor, long incarnation, int seat, int epoch) {}
 
     /** What a heartbeat says about the state. */
-    record News(long view, long ownPosition, long fingerprint) {}
+    record StateHint(long view, long ownPosition, long fingerprint) {}
 
     /** An old agent drops the datagrams of seats 1 to 3 as malformed. */
     private boolean drops(Address from) {
@@ -255,30 +255,30 @@ class Client extends Actor {
         return heartbeat.seat(simulation.parts.countedSeat(from.seat(), from.monitor()));
     }
 
-    void pinged(Address from, long sequence, long repeatNanos, News news) {
+    void onPing(Address from, long sequence, long repeatNanos, StateHint hint) {
         if (drops(from)) {
             return;
         }
         long ack = seatOf(from).pinged(from.incarnation(), from.epoch(), sequence, repeatNanos, clockNow());
         acknowledge(from, ack, sequence);
         if (ack != MemberHeartbeat.NONE) {
-            heardOf(from.incarnation(), news, 5 * repeatNanos);
+            onPingAnswered(from.incarnation(), hint, 5 * repeatNanos);
         }
-        simulation.checks.touched(this);
+        simulation.checks.checkStaysFenced(this);
     }
 
     private void acknowledge(Address to, long ack, long ping) {
         if (ack != MemberHeartbeat.NONE) {
             long sent = clockNow();
-            Availability said = availability();
+            Availability reported = availability();
             simulation.toNodeByUdp(
-                    this, to.monitor(), () -> to.monitor().heartbeats.acked(to, ack, ping, sent, said));
+                    this, to.monitor(), () -> to.monitor().heartbeats.onAck(to, ack, ping, sent, reported));
             lastAcks[to.seat()] = ack;
-            repeatLater(to, ack, ping);
+            resendAckLater(to, ack, ping);
         }
     }
 
-    private void repeatLater(Address to, long ack, long ping) {
+    private void resendAckLater(Address to, long ack, long ping) {
         MemberHeartbeat seat = seatOf(to);
         if (seat.awaitsConfirmation()) {
             world.timer(this, clock.trueTimeOf(seat.repeatDueNanos()) + 1, () -> {
@@ -295,24 +295,24 @@ class Client extends Actor {
 
     void expectWork() {}
 
-    void probed(Node prober, long incarnation, boolean offersWork, Consumer<Availability> answer) {
+    void onProbe(Node prober, long incarnation, boolean offersWork, Consumer<Availability> answer) {
         if (heartbeat.seat(SeatHeartbeats.ONLY_SEAT).probed(incarnation) != MemberHeartbeat.NONE) {
             if (offersWork && simulation.plan.hasIdleMembers() && simulation.parts.probesOfferWork()) {
                 expectWork();
             }
-            Availability said = availability();
-            simulation.toNodeByUdp(this, prober, () -> answer.accept(said));
+            Availability reported = availability();
+            simulation.toNodeByUdp(this, prober, () -> answer.accept(reported));
         }
-        simulation.checks.touched(this);
+        simulation.checks.checkStaysFenced(this);
     }
 
-    void confirmed(Address from, long sequence, long ackSentNanos, long leaseNanos, News news) {
+    void onConfirmation(Address from, long sequence, long ackSentNanos, long leaseNanos, StateHint hint) {
         if (!drops(from)
                 && seatOf(from)
                         .confirmed(from.incarnation(), from.epoch(), sequence, ackSentNanos, leaseNanos, clockNow())) {
-            granted(from, news, leaseNanos);
+            onLeaseGranted(from, hint, leaseNanos);
         }
-        simulation.checks.touched(this);
+        simulation.checks.checkStaysFenced(this);
     }
 
     /** In whose place a member is, by the address that it gave. */

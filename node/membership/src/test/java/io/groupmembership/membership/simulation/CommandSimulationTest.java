@@ -11,7 +11,7 @@ class CommandSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("commands", Plan::ofCommands, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("commands", Plan::ofCommands, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);
     }
 }

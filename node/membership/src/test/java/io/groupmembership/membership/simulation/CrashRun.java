@@ -89,7 +89,7 @@ final class CrashRun {
                     simulation
                             .nodes()
                             .getFirst()
-                            .hearsOfTheEnd(victim.group, victim.memberId, victim.heartbeat.incarnation());
+                            .onContainerEnded(victim.group, victim.memberId, victim.heartbeat.incarnation());
                 }
             }
         });
@@ -121,19 +121,19 @@ final class CrashRun {
 
     /** A node that does not lead is up for 12 to 20 s and down for 5 s at most, for ever. */
     void oneNodeKeepsRestarting() {
-        new LastingFaults(simulation)
+        new PermanentFaults(simulation)
                 .keepsRestarting(aFollower(), 12 * World.SECOND, 20 * World.SECOND, 5 * World.SECOND);
     }
 
     /** One message in five is up to 1.2 s late, so that others overtake it, as between overloaded nodes. */
     void messagesAreLate() {
         world.latePercent = 20;
-        world.latestNanos = 1_200 * World.MILLI;
+        world.maxDelayNanos = 1_200 * World.MILLI;
     }
 
     /** Each node stands still for 400 ms in every 2 s, for ever. */
     void allNodesKeepStalling() {
-        new LastingFaults(simulation).allKeepStalling();
+        new PermanentFaults(simulation).allKeepStalling();
     }
 
     /**
@@ -150,15 +150,15 @@ final class CrashRun {
                     .filter(client -> client.hasLease() && isMonitoredBy(client, node))
                     .forEach(orphans::add);
             node.crash(false);
-            lookAt(orphans, fenced);
+            observe(orphans, fenced);
         });
         world.runUntil(SETTLED_NANOS + WAITED_NANOS);
         return new DetectionStudy.Fenced(fenced.size(), orphans.size());
     }
 
-    private void lookAt(List<Client> orphans, Set<Client> fenced) {
-        orphans.stream().filter(client -> !client.believes()).forEach(fenced::add);
-        world.after(10 * World.MILLI, () -> lookAt(orphans, fenced));
+    private void observe(List<Client> orphans, Set<Client> fenced) {
+        orphans.stream().filter(client -> !client.believesItIsMember()).forEach(fenced::add);
+        world.after(10 * World.MILLI, () -> observe(orphans, fenced));
     }
 
     private Node aFollower() {

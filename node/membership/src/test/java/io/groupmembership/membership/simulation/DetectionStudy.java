@@ -22,7 +22,7 @@ final class DetectionStudy {
 
     /** A policy in a cluster with the times that go with it. */
     record Profile(ClusterTiming timing, GroupPolicy policy) {
-        static final Profile USUAL = new Profile(ClusterTiming.USUAL, new GroupPolicy(5_000, 3, 100_000));
+        static final Profile DEFAULT = new Profile(ClusterTiming.DEFAULT, new GroupPolicy(5_000, 3, 100_000));
         static final Profile FAST = new Profile(ClusterTiming.FAST, new GroupPolicy(1_000, 3, 100_000));
 
         /** What a removal may take at most where the monitor lives: the lease, what a cut is held back, a second. */
@@ -68,7 +68,7 @@ final class DetectionStudy {
         int large = args.length > 1 ? Integer.parseInt(args[1]) : 10_000;
         System.out.println("| crash | policy | found | p50 | p99 | worst | views, at most |");
         System.out.println("|---|---|---|---|---|---|---|");
-        for (Profile profile : List.of(Profile.USUAL, Profile.FAST)) {
+        for (Profile profile : List.of(Profile.DEFAULT, Profile.FAST)) {
             row("one of a group", profile, seeds, seed -> single(profile, seed, false));
             row("one of a group, with evidence", profile, seeds, seed -> single(profile, seed, true));
             row("%,d of %,d".formatted(large / 10, large), profile, 3, seed -> mass(profile, seed, large, large / 10));
@@ -79,7 +79,7 @@ final class DetectionStudy {
             row("30 of 60, all nodes keep stalling", profile, seeds, seed -> stalling(profile, seed));
         }
         System.out.println();
-        for (Profile profile : List.of(Profile.USUAL, Profile.FAST)) {
+        for (Profile profile : List.of(Profile.DEFAULT, Profile.FAST)) {
             fenced(profile, seeds, large / 10);
         }
     }

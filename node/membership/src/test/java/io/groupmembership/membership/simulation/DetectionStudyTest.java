@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class DetectionStudyTest {
     static List<DetectionStudy.Profile> profiles() {
-        return List.of(DetectionStudy.Profile.USUAL, DetectionStudy.Profile.FAST);
+        return List.of(DetectionStudy.Profile.DEFAULT, DetectionStudy.Profile.FAST);
     }
 
     @ParameterizedTest
@@ -50,7 +50,7 @@ class DetectionStudyTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 2, 43})
     void manyThatDieAtOnceAreOneViewIfSuspicionsAreLate(long seed) {
-        DetectionStudy.Profile profile = DetectionStudy.Profile.USUAL;
+        DetectionStudy.Profile profile = DetectionStudy.Profile.DEFAULT;
 
         DetectionStudy.Times times = DetectionStudy.mass(profile, seed, 300, 300, CrashRun::messagesAreLate);
 

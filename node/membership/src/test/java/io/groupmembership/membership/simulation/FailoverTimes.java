@@ -22,11 +22,11 @@ final class FailoverTimes {
     private static final long DISCONNECTED_NANOS = 11 * World.SECOND;
 
     private final Simulation simulation;
-    private final Conditions conditions;
+    private final GroundTruth conditions;
 
     FailoverTimes(Simulation simulation) {
         this.simulation = simulation;
-        conditions = simulation.conditions;
+        conditions = simulation.groundTruth;
     }
 
     private static long failoverNanos(GroupPolicy policy) {
@@ -53,7 +53,7 @@ final class FailoverTimes {
     long nanos(Agent holder, Member member, long sinceNanos) {
         long troubleNanos = Math.min(sinceNanos, conditions.fitNanos(holder));
         long failoverNanos = failoverNanos(troubleNanos) + formerLeaseNanos(member, troubleNanos);
-        if (conditions.unfit(holder).equals(Optional.of(Conditions.Unfit.DISCONNECTED))) {
+        if (conditions.unfit(holder).equals(Optional.of(GroundTruth.Unfit.DISCONNECTED))) {
             long intervalMillis = conditions.policiesSince(troubleNanos).stream()
                     .mapToLong(GroupPolicy::intervalMillis)
                     .max()

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  * leaving one fault of a plan out draws nothing anew for the others.
  */
 record Fault(Kind kind, long atMillis, long seed) {
-    void happen(Simulation simulation) {
+    void inject(Simulation simulation) {
         SplittableRandom random = new SplittableRandom(seed);
         MemberFaults ofMembers = new MemberFaults(simulation, random);
         NodeFaults ofNodes = new NodeFaults(simulation, random);
@@ -27,17 +27,17 @@ record Fault(Kind kind, long atMillis, long seed) {
             case LEAVE -> ofMembers.leave();
             case EVICT -> ofMembers.evict();
             case SILENCE_MEMBER -> ofMembers.silence();
-            case CHASE_MEMBER -> ofMembers.chase();
+            case CHASE_MEMBER -> ofMembers.cutFromEachMonitor();
             case POLICY -> ofMembers.policy();
             case SHRINK_POLICY -> ofMembers.shrinkPolicy();
-            case WEATHER -> ofMembers.weather();
+            case WEATHER -> ofMembers.changeNetworkQuality();
             case CRASH_NODE -> ofNodes.crash();
             case WIPE_NODE -> ofNodes.wipe();
             case SAVE_NODE -> ofNodes.save();
             case PAUSE_NODE -> ofNodes.pause();
             case SUSPEND_NODE -> ofNodes.suspend();
             case STUTTER_NODE -> ofNodes.stutter();
-            case DEAFEN_NODE -> ofNodes.deafen();
+            case DEAFEN_NODE -> ofNodes.dropDatagrams();
             case CUT_NODES -> ofNodes.cutNodes();
             case ISOLATE_NODE -> ofNodes.isolate();
             case STRAND_NODE -> ofNodes.strand();
@@ -82,16 +82,16 @@ record Fault(Kind kind, long atMillis, long seed) {
             case PAUSE_APPLICATION -> ofLeaders.pauseApplication();
             case RESTART_APPLICATION -> ofLeaders.restartApplication();
             case ACKNOWLEDGE_UNASKED -> ofLeaders.acknowledgeUnasked();
-            case FORCED_RECOVERY -> new Disasters(simulation, random).forceRecovery();
-            case RESTORE -> new Disasters(simulation, random).restore();
-            case RESTORE_WITH_LONG_LEASES -> new Disasters(simulation, random).restoreWithLongLeases();
+            case FORCED_RECOVERY -> new RecoveryFaults(simulation, random).forceRecovery();
+            case RESTORE -> new RecoveryFaults(simulation, random).restore();
+            case RESTORE_WITH_LONG_LEASES -> new RecoveryFaults(simulation, random).restoreWithLongLeases();
             case MIXED -> simulation.raft.batches = true;
             case LATEST_LEVEL -> ofMembers.admin(new Command.MoveSeats(List.of()));
             case SHRINK_BESIDE_TAKEOVER -> ofMembers.shrinkBesideTakeover();
             case CHOICES -> simulation.hasChoices = true;
-            case MOVE_LEAD -> new ChoiceFaults(simulation, random).moveLead();
-            case PRIORITY -> new ChoiceFaults(simulation, random).setPriority();
-            case PREEMPT -> new ChoiceFaults(simulation, random).preempt();
+            case MOVE_LEAD -> new LeaderChoiceFaults(simulation, random).moveLead();
+            case PRIORITY -> new LeaderChoiceFaults(simulation, random).setPriority();
+            case PREEMPT -> new LeaderChoiceFaults(simulation, random).preempt();
             case OUTLAST -> new OutlastFaults(simulation, random).setPolicy();
             case KILL_AGENT -> new OutlastFaults(simulation, random).killAgent();
             case EVICT_AGENT -> new OutlastFaults(simulation, random).evict();

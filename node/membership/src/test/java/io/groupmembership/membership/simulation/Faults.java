@@ -49,7 +49,7 @@ abstract class Faults {
     }
 
     /** Rather near the shortest. */
-    final long mostly(long shortest, long longest) {
+    final long skewedBetween(long shortest, long longest) {
         double part = random.nextDouble();
         return shortest + (long) ((longest - shortest) * part * part);
     }
@@ -124,23 +124,23 @@ abstract class Faults {
 
     /** It stands still. Timers may be due before what came in meanwhile is read, or after. */
     final void pause(Actor process, boolean withTheMachine, long nanos) {
-        if (process.runs()) {
+        if (process.isRunning()) {
             boolean timersFirst = chance(0.5);
-            world.tell(() -> process.name() + (withTheMachine ? " is suspended" : " is paused") + " for "
+            world.trace(() -> process.name() + (withTheMachine ? " is suspended" : " is paused") + " for "
                     + nanos / World.MILLI + " ms");
             process.pause(world.now(), withTheMachine);
             if (process instanceof Agent agent) {
-                agent.outliver.agentPaused();
+                agent.supervisor.agentPaused();
             }
             world.after(nanos, () -> {
                 process.resume(world.now(), timersFirst);
-                simulation.clients().forEach(simulation.checks::touched);
+                simulation.clients().forEach(simulation.checks::checkStaysFenced);
             });
         }
     }
 
     final void cutFor(Actor from, Actor to, long nanos) {
-        world.tell(() -> from.name() + " does not reach " + to.name() + " for " + nanos / World.MILLI + " ms");
+        world.trace(() -> from.name() + " does not reach " + to.name() + " for " + nanos / World.MILLI + " ms");
         world.cutFor(from.place, to.place, nanos);
     }
 

@@ -39,7 +39,7 @@ class FormerLeaseTest {
         }
         world.runUntil(40 * World.SECOND);
         for (Client client : simulation.clients()) {
-            assertThat(client.believes()).isEqualTo(client.hasLease());
+            assertThat(client.believesItIsMember()).isEqualTo(client.hasLease());
             for (Node node : simulation.nodes()) {
                 world.cut(node.place, client.place, true);
                 world.cut(client.place, node.place, true);

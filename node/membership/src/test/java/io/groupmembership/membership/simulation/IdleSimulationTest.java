@@ -28,7 +28,7 @@ class IdleSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("idle", Plan::ofIdle, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("idle", Plan::ofIdle, 0, QUICK_SEEDS))
                 .isGreaterThan(2L * QUICK_SEEDS);
     }
 
@@ -135,7 +135,7 @@ class IdleSimulationTest {
     void aMemberThatBecomesNextInLineConnects() {
         Parts mutation = new Parts() {
             @Override
-            boolean tellsNextInLine() {
+            boolean notifiesNextInLine() {
                 return false;
             }
         };
@@ -300,7 +300,7 @@ class IdleSimulationTest {
         }
 
         void run(long millis) {
-            simulation.conditions.observe();
+            simulation.groundTruth.observe();
             simulation.world.runUntil(simulation.world.now() + millis * World.MILLI);
         }
 
@@ -310,7 +310,7 @@ class IdleSimulationTest {
 
         Agent nextInLine() {
             return (Agent) simulation.clientOf(
-                    simulation.conditions.state().standbys(Faults.PAYMENTS, 1).getFirst());
+                    simulation.groundTruth.state().standbys(Faults.PAYMENTS, 1).getFirst());
         }
 
         int openedStreams() {
@@ -326,7 +326,7 @@ class IdleSimulationTest {
 
         List<Availability> probe(Agent agent, long millis) {
             List<Availability> answers = new ArrayList<>();
-            Member member = simulation.conditions.memberOf(agent).orElseThrow();
+            Member member = simulation.groundTruth.memberOf(agent).orElseThrow();
             simulation.nodes().getFirst().availability.prober(() -> {}).check(Faults.PAYMENTS, member, answers::add);
             run(millis);
             return answers;
@@ -336,7 +336,7 @@ class IdleSimulationTest {
             agent.host.heartbeatsAreCut = true;
             agent.host.http = Host.Http.DROPPED;
             run(partitionMillis);
-            assertThat(simulation.conditions.memberOf(agent)).isEmpty();
+            assertThat(simulation.groundTruth.memberOf(agent)).isEmpty();
             agent.host.heartbeatsAreCut = false;
             agent.host.http = Host.Http.WORKS;
             run(withinMillis);

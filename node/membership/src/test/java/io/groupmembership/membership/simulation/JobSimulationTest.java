@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JobSimulationTest {
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("jobs", Plan::ofJobs, 0, 100)).isGreaterThan(300);
+        assertThat(SeedRunner.assertNothingBreaks("jobs", Plan::ofJobs, 0, 100)).isGreaterThan(300);
     }
 
     @Test

@@ -40,14 +40,14 @@ final class LeadChecks {
     }
 
     /** One leader, and growing tokens. Only an answer starts a belief, so this is the moment to check. */
-    void told(Leader application) {
+    void onToldToLead(LeaderProcess application) {
         long token = application.leadsWith();
         Agent agent = application.agent();
         if (token == 0) {
             return;
         }
         for (Agent other : simulation.agents()) {
-            for (Leader rival : other.leaders()) {
+            for (LeaderProcess rival : other.leaders()) {
                 boolean sameTerm = other.equals(agent) && rival.leadsWith() == token;
                 if (other.group.equals(agent.group) && rival.leadsWith() != 0 && !sameTerm) {
                     throw new Violation("two leaders: " + application.name() + " leads with " + token + ", and "
@@ -58,8 +58,8 @@ final class LeadChecks {
         Term before = latest.put(agent.group, new Term(token, agent));
         if (before == null || token > before.token) {
             handovers++;
-            simulation.stopCommands.begins(Liveness.LEAD);
-            simulation.world.tell(() -> application.name() + " leads with " + token);
+            simulation.stopCommands.onWorkStarted(LivenessChecks.LEAD);
+            simulation.world.trace(() -> application.name() + " leads with " + token);
         } else if (token < before.token || !agent.equals(before.agent)) {
             throw new Violation("tokens: " + application.name() + " leads with " + token + ", after "
                     + before.agent.name() + " with " + before.token);
@@ -67,7 +67,7 @@ final class LeadChecks {
     }
 
     /** The tokens in views grow too, for members without an agent. Called for the first node with each view. */
-    void installed(Node node, GroupKey group) {
+    void onViewInstalled(Node node, GroupKey group) {
         node.state.leader(group).ifPresent(leader -> {
             Long before = latestOrders.put(group, leader.leadOrder());
             termsBegun.putIfAbsent(leader.leadOrder(), simulation.world.now());
@@ -79,9 +79,9 @@ final class LeadChecks {
     }
 
     /** A leader is not interrupted for a priority soon after it has begun. */
-    void planned(Command.MoveLead move) {
+    void onPlanned(Command.MoveLead move) {
         if (move.now()) {
-            simulation.liveness.ifPresent(liveness -> liveness.harm.planned(Liveness.LEAD, move.incarnation()));
+            simulation.liveness.ifPresent(liveness -> liveness.harm.onPlanned(LivenessChecks.LEAD, move.incarnation()));
         }
         long ledNanos = nanosSinceBeginOf(move.token());
         if (move.now() && ledNanos < Drift.BOUND.held(LeadPlanner.FIRST_WAIT_NANOS)) {
@@ -123,13 +123,13 @@ final class LeadChecks {
     }
 
     /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */
-    void complete(MembershipState state) {
+    void checkFinalState(MembershipState state) {
         if (simulation.hasChoices) {
             checkLine(state);
         }
         for (Agent agent : simulation.agents()) {
             Optional<Member> member = agent.memberIn(state).filter(Member::hasLease);
-            if (!agent.alive || !agent.wants || member.isEmpty()) {
+            if (!agent.alive || !agent.wantsMembership || member.isEmpty()) {
                 continue;
             }
             boolean unready = member.get().eligibility().unready();

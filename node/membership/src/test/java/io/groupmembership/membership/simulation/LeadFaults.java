@@ -23,7 +23,7 @@ final class LeadFaults extends Faults {
     }
 
     private void amend(Agent agent, Amendment amendment) {
-        world.tell(() -> agent.name() + " is amended: " + amendment);
+        world.trace(() -> agent.name() + " is amended: " + amendment);
         simulation.raft.propose(
                 anyNode(), new Command.Amend(agent.group, agent.memberId, OptionalLong.empty(), List.of(amendment)));
     }
@@ -32,7 +32,7 @@ final class LeadFaults extends Faults {
         anAgent(agent -> {
             amend(agent, new Amendment.Drained(true));
             if (chance(0.9)) {
-                later(mostly(World.MILLI, 10 * World.SECOND), () -> amend(agent, new Amendment.Drained(false)));
+                later(skewedBetween(World.MILLI, 10 * World.SECOND), () -> amend(agent, new Amendment.Drained(false)));
             }
         });
     }
@@ -47,9 +47,9 @@ final class LeadFaults extends Faults {
             long nanos = 0;
             for (int i = 1 + oneOf(3); i > 0; i--) {
                 later(nanos, () -> amend(agent, new Amendment.Ready(false)));
-                nanos += mostly(World.MILLI, 5 * World.SECOND);
+                nanos += skewedBetween(World.MILLI, 5 * World.SECOND);
                 later(nanos, () -> amend(agent, new Amendment.Ready(true)));
-                nanos += mostly(10 * World.MILLI, 3 * World.SECOND);
+                nanos += skewedBetween(10 * World.MILLI, 3 * World.SECOND);
             }
         });
     }
@@ -81,16 +81,16 @@ final class LeadFaults extends Faults {
 
     void failCheck() {
         anAgent(agent -> {
-            world.tell(() -> "the application of " + agent.name() + " hangs");
+            world.trace(() -> "the application of " + agent.name() + " hangs");
             agent.setHealthy(false);
-            later(mostly(World.MILLI, 10 * World.SECOND), () -> agent.setHealthy(true));
+            later(skewedBetween(World.MILLI, 10 * World.SECOND), () -> agent.setHealthy(true));
         });
     }
 
     /** A leader's agent exits then, and is started again. */
     void crashCommand() {
         anAgent(agent -> {
-            world.tell(() -> "a command of " + agent.name() + " exits");
+            world.trace(() -> "a command of " + agent.name() + " exits");
             agent.crashCommand();
             long number = between(0, Long.MAX_VALUE);
             later(12 * World.SECOND, () -> {
@@ -103,9 +103,9 @@ final class LeadFaults extends Faults {
 
     void drainItself() {
         anAgent(agent -> {
-            world.tell(() -> agent.name() + " drains itself");
-            agent.take(true, agent::drainItself);
-            later(mostly(100 * World.MILLI, 8 * World.SECOND), () -> amend(agent, new Amendment.Drained(false)));
+            world.trace(() -> agent.name() + " drains itself");
+            agent.deliver(true, agent::drainItself);
+            later(skewedBetween(100 * World.MILLI, 8 * World.SECOND), () -> amend(agent, new Amendment.Drained(false)));
         });
     }
 
@@ -121,12 +121,12 @@ final class LeadFaults extends Faults {
     }
 
     void repeatJoin() {
-        anAgent(agent -> agent.take(true, agent::repeatJoin));
+        anAgent(agent -> agent.deliver(true, agent::repeatJoin));
     }
 
     void silenceStream() {
         anAgent(agent -> {
-            world.tell(() -> "the stream of " + agent.name() + " dies silently");
+            world.trace(() -> "the stream of " + agent.name() + " dies silently");
             agent.silenceStream();
         });
     }
@@ -136,13 +136,13 @@ final class LeadFaults extends Faults {
             stop(agent);
             long number = between(0, Long.MAX_VALUE);
             later(
-                    mostly(World.MILLI, 5 * World.SECOND),
+                    skewedBetween(World.MILLI, 5 * World.SECOND),
                     () -> simulation.addClient(number, agent.group, agent.memberId));
         });
     }
 
     private void stop(Agent agent) {
-        world.tell(() -> agent.name() + " gets SIGTERM");
+        world.trace(() -> agent.name() + " gets SIGTERM");
         agent.leave();
         world.after(3 * World.SECOND, agent::die);
     }
@@ -156,19 +156,19 @@ final class LeadFaults extends Faults {
     }
 
     void pauseApplication() {
-        anApplication(application -> pause(application, false, mostly(200 * World.MILLI, 10 * World.SECOND)));
+        anApplication(application -> pause(application, false, skewedBetween(200 * World.MILLI, 10 * World.SECOND)));
     }
 
     void restartApplication() {
         anApplication(application -> {
-            if (application.runs()) {
-                world.tell(() -> application.name() + " ends");
+            if (application.isRunning()) {
+                world.trace(() -> application.name() + " ends");
                 if (chance(0.5)) {
                     application.close();
                 } else {
                     application.die();
                 }
-                later(mostly(World.MILLI, 4 * World.SECOND), () -> {
+                later(skewedBetween(World.MILLI, 4 * World.SECOND), () -> {
                     if (!application.agent.left) {
                         application.start();
                     }
@@ -178,23 +178,23 @@ final class LeadFaults extends Faults {
     }
 
     void reconnectApplication() {
-        anApplication(application -> application.take(false, application::reconnect));
+        anApplication(application -> application.deliver(false, application::reconnect));
     }
 
     /** The command gets SIGTERM and stops its work, but never exits. */
     void shutDownSlowly() {
         anAgent(agent -> {
             if (agent.options.hasCommand() && !agent.options.hasDeadlines() && agent.applicationRuns()) {
-                world.tell(() -> agent.name() + " shuts down slowly");
+                world.trace(() -> agent.name() + " shuts down slowly");
                 agent.shutsDown = true;
-                agent.tellIn(0, state -> state.shutdown().begin());
-                later(mostly(World.MILLI, 10 * World.SECOND), agent::endApplication);
+                agent.deliverLocalInput(0, state -> state.shutdown().begin());
+                later(skewedBetween(World.MILLI, 10 * World.SECOND), agent::endApplication);
             }
         });
     }
 
     void acknowledgeUnasked() {
-        anApplication(application -> application.take(false, application::acknowledgeUnasked));
+        anApplication(application -> application.deliver(false, application::acknowledgeUnasked));
     }
 
     /**
@@ -216,7 +216,7 @@ final class LeadFaults extends Faults {
         }
         Agent leader = agents.getFirst();
         if (chance(0.5)) {
-            world.tell(() -> "all streams die silently");
+            world.trace(() -> "all streams die silently");
             simulation.agents().forEach(Agent::silenceStream);
         }
         long token = simulation.leadChecks.latestToken(PAYMENTS);
@@ -236,7 +236,7 @@ final class LeadFaults extends Faults {
             }
             default -> {
                 amend(leader, new Amendment.Drained(true));
-                world.after(between(0, 5 * World.MILLI), () -> leader.take(true, leader::repeatJoin));
+                world.after(between(0, 5 * World.MILLI), () -> leader.deliver(true, leader::repeatJoin));
             }
         }
         long boundMillis = candidates.getFirst().longestLeaseMillis()

@@ -1,6 +1,6 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.detection.Concerns;
+import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.protocol.lease.Candidacy.Step;
@@ -101,12 +101,12 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                 new LeadMutation("heartbeats hide changes of the member's state", NO_LEADER, new Parts() {
                     @Override
                     long ownPosition(long position) {
-                        return Concerns.NONE;
+                        return LastChangeIndex.NONE;
                     }
                 }),
                 new LeadMutation("changes wait for the repetition of the state", "stream", new Parts() {
                     @Override
-                    boolean tellsOfConcerns() {
+                    boolean notifiesOwnStateChanges() {
                         return false;
                     }
                 }),
@@ -123,7 +123,7 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                 }),
                 new LeadMutation("an idle member reconnects like a leader", "idle storm", 18, new Parts() {
                     @Override
-                    Duration idlePatience(Duration usual) {
+                    Duration idleTimeout(Duration usual) {
                         return Duration.ZERO;
                     }
                 }),

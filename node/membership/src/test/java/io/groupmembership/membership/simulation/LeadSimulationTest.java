@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.state.OldAgents;
+import io.groupmembership.membership.lead.LegacyHandovers;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ class LeadSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("lead", Plan::ofLead, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("lead", Plan::ofLead, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);
     }
 
@@ -38,8 +38,8 @@ class LeadSimulationTest {
     void oldAgentsGiveTwoLeadersIfNodesDoNotWait() {
         Parts trusting = new Parts() {
             @Override
-            OldAgents oldAgents() {
-                return new OldAgents() {
+            LegacyHandovers legacyHandovers() {
+                return new LegacyHandovers() {
                     @Override
                     public Decision decide(GroupKey group, Member member, long nowNanos) {
                         return new Decision.GiveUp(member.leadOrder());

@@ -26,16 +26,16 @@ final class LinkTrials extends Faults {
                 .filter(member -> member.leadOrder() != 0)
                 .sorted(Comparator.comparingLong(Member::leadOrder))
                 .limit(2)
-                .filter(member -> simulation.clientOf(member).believes() && member.revocation() == null)
+                .filter(member -> simulation.clientOf(member).believesItIsMember() && member.revocation() == null)
                 .toList();
         // a long lease would outlast the trial
-        boolean isLong = state.policy(PAYMENTS).slowest().leaseMillis() * World.MILLI > NANOS / 4;
+        boolean isLong = state.policy(PAYMENTS).singleSeatFallback().leaseMillis() * World.MILLI > NANOS / 4;
         if (candidates.size() < 2 || simulation.successionNanos() > 0 || isLong) {
             return;
         }
         Member leader = candidates.getFirst();
         simulation.checks.excused.add(simulation.clientOf(leader));
-        boolean seatsCanMove = state.level().includes(FormatLevel.SEAT_MOVES)
+        boolean seatsCanMove = state.level().includes(FormatLevel.LEVEL_8)
                 && state.nodes().stream().filter(NodeRecord::live).count() >= 5;
         if (leader.hasSeats() && seatsCanMove && chance(0.7)) {
             cutTwoSeats(leader);
@@ -48,7 +48,7 @@ final class LinkTrials extends Faults {
     private void slowLink(Member member) {
         Client leader = simulation.clientOf(member);
         long leaseNanos = state.policy(PAYMENTS).forMember(member.spec()).leaseMillis() * World.MILLI;
-        world.tell(() -> "trial: the link of " + leader.name() + " becomes slow");
+        world.trace(() -> "trial: the link of " + leader.name() + " becomes slow");
         world.slowLinkFor(leader.place, leaseNanos * between(55, 70) / 100, NANOS);
         world.after(NANOS, () -> {
             if (state().leader(PAYMENTS)
@@ -71,7 +71,7 @@ final class LinkTrials extends Faults {
                 .forEach(node -> cutBothFor(node, leader, NANOS));
         for (long nanos = NANOS - 10 * World.SECOND; nanos < NANOS; nanos += World.SECOND) {
             world.after(nanos, () -> {
-                if (leader.wants && !leader.believes()) {
+                if (leader.wantsMembership && !leader.believesItIsMember()) {
                     throw new Violation("locked out: " + leader.name() + " reaches three nodes, and has no lease");
                 }
             });

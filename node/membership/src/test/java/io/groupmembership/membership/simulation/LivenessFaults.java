@@ -29,15 +29,15 @@ final class LivenessFaults extends Faults {
             OUTLASTING,
             OUTLASTING);
 
-    private final Conditions conditions;
+    private final GroundTruth conditions;
 
     LivenessFaults(Simulation simulation, SplittableRandom random) {
         super(simulation, random);
-        conditions = simulation.conditions;
+        conditions = simulation.groundTruth;
     }
 
-    private void tell(String what) {
-        world.tell(() -> "fault: " + what);
+    private void trace(String what) {
+        world.trace(() -> "fault: " + what);
     }
 
     private void mayEnd(Runnable end) {
@@ -47,7 +47,7 @@ final class LivenessFaults extends Faults {
     }
 
     private void changed(Agent agent, String what) {
-        tell(agent.name() + " " + what);
+        trace(agent.name() + " " + what);
         agent.host.changedNanos = world.now();
     }
 
@@ -118,14 +118,14 @@ final class LivenessFaults extends Faults {
     }
 
     private void crash(Node node) {
-        tell(node.name() + " is down");
+        trace(node.name() + " is down");
         conditions.nodesChangedNanos = world.now();
         node.save();
         node.crash(false);
     }
 
     private void restart(Node node) {
-        tell(node.name() + " is back");
+        trace(node.name() + " is back");
         conditions.nodesChangedNanos = world.now();
         node.restart();
     }
@@ -139,7 +139,7 @@ final class LivenessFaults extends Faults {
     }
 
     private void setApiServer(boolean isDown) {
-        tell("the API server is " + (isDown ? "down" : "back"));
+        trace("the API server is " + (isDown ? "down" : "back"));
         conditions.apiServerIsDown = isDown;
         simulation.pods.forEach(pod -> pod.operatorAway = isDown);
     }
@@ -162,7 +162,7 @@ final class LivenessFaults extends Faults {
     private void put(GroupPolicy like, int maxMembers) {
         GroupPolicy policy = new GroupPolicy(
                 like.intervalMillis(), like.misses(), maxMembers, like.seats(), like.preempts(), like.outlastMillis());
-        tell(policy.toString());
+        trace(policy.toString());
         if (policy.seats() != conditions.policy().seats()) {
             conditions.seatsChangedNanos = world.now();
         }
@@ -173,7 +173,7 @@ final class LivenessFaults extends Faults {
         anyMember(client -> conditions.memberOf((Agent) client).ifPresent(member -> {
             Map<String, String> metadata = new HashMap<>(member.spec().metadata());
             metadata.put(LeadPriority.KEY, Integer.toString(1 + oneOf(9)));
-            tell(client.name() + " gets priority " + metadata.get(LeadPriority.KEY));
+            trace(client.name() + " gets priority " + metadata.get(LeadPriority.KEY));
             amend(client, new Amendment.Described(metadata));
             if (chance(0.3)) {
                 world.after(between(0, 30 * World.SECOND), () -> lose((Agent) client));
@@ -186,13 +186,15 @@ final class LivenessFaults extends Faults {
         Node node = anyNode();
         List<Member> standbys = node.alive ? node.state.standbys(PAYMENTS, ROOM) : List.of();
         if (!standbys.isEmpty()) {
-            Member heir = standbys.get(oneOf(standbys.size()));
+            Member transferee = standbys.get(oneOf(standbys.size()));
             long token = node.state.leader(PAYMENTS).orElseThrow().leadOrder();
-            node.availability.prober(() -> {}).check(PAYMENTS, heir, answer -> {
-                tell(heir.memberId() + " is to lead, and is " + answer);
+            node.availability.prober(() -> {}).check(PAYMENTS, transferee, answer -> {
+                trace(transferee.memberId() + " is to lead, and is " + answer);
                 if (answer == Availability.AVAILABLE) {
                     simulation.raft.propose(
-                            node, new Command.MoveLead(PAYMENTS, token, heir.memberId(), heir.incarnation(), true));
+                            node,
+                            new Command.MoveLead(
+                                    PAYMENTS, token, transferee.memberId(), transferee.incarnation(), true));
                 }
             });
         }
@@ -244,7 +246,7 @@ final class LivenessFaults extends Faults {
     void endProgram() {
         strike("loses its program", agent -> {
             if (agent instanceof PodAgent ofPod) {
-                ofPod.pod.applicationCrashes(mostly(World.MILLI, 100 * World.SECOND));
+                ofPod.pod.applicationCrashes(skewedBetween(World.MILLI, 100 * World.SECOND));
             } else if (agent.options.hasCommand()) {
                 agent.crashCommand();
                 restartOnceEnded(agent);

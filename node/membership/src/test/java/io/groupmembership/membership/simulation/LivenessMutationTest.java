@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.availability.Prober;
-import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.availability.AvailabilityProber;
+import io.groupmembership.membership.availability.FailoverCoordinator;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.simulation.ReleasedRules.Rule;
 import io.groupmembership.protocol.heartbeat.Availability;
@@ -67,8 +67,8 @@ class LivenessMutationTest {
                         new ReleasedRules(Rule.MOVES_DEADLINES_BACK)),
                 new LeadMutation("the supervisor gives up early", "no work: the holder has ended", 644, new Parts() {
                     @Override
-                    Outliver.Mistake outliverMistake() {
-                        return Outliver.Mistake.GIVES_UP_EARLY;
+                    SupervisorModel.Mistake supervisorMistake() {
+                        return SupervisorModel.Mistake.GIVES_UP_EARLY;
                     }
                 }),
                 new LeadMutation(
@@ -108,8 +108,8 @@ class LivenessMutationTest {
                         new ProbesNobody()),
                 new LeadMutation("the last standby leads even if it is dead", "bad last standby", 8902, new Parts() {
                     @Override
-                    Succession succession(Succession.Log log, Prober prober) {
-                        return new Succession(log, prober) {
+                    FailoverCoordinator failoverCoordinator(FailoverCoordinator.Log log, AvailabilityProber prober) {
+                        return new FailoverCoordinator(log, prober) {
                             @Override
                             public void beforeHandover(GroupKey group, boolean mayTakeTokens, Runnable done) {
                                 super.beforeHandover(group, false, done);
@@ -119,13 +119,13 @@ class LivenessMutationTest {
                 }),
                 new LeadMutation("an idle member is removed", "needless removal", 2, new Parts() {
                     @Override
-                    Succession succession(Succession.Log log, Prober prober) {
-                        return new Succession(log, prober) {
+                    FailoverCoordinator failoverCoordinator(FailoverCoordinator.Log log, AvailabilityProber prober) {
+                        return new FailoverCoordinator(log, prober) {
                             @Override
-                            public List<PeerMessage.Question> disconnected(
-                                    Map<PeerMessage.Question, Availability> members, LongConsumer replaceable) {
+                            public List<PeerMessage.ProbeRequest> onDisconnected(
+                                    Map<PeerMessage.ProbeRequest, Availability> members, LongConsumer replaceable) {
                                 members.keySet().forEach(member -> replaceable.accept(member.incarnation()));
-                                return super.disconnected(members, replaceable);
+                                return super.onDisconnected(members, replaceable);
                             }
                         };
                     }
@@ -149,8 +149,8 @@ class LivenessMutationTest {
 
     private static final class ProbesNobody extends Parts {
         @Override
-        Prober prober(Prober real) {
-            return new Prober() {
+        AvailabilityProber prober(AvailabilityProber real) {
+            return new AvailabilityProber() {
                 @Override
                 public void probe(GroupKey group, Member member, Consumer<Availability> answer) {
                     answer.accept(Availability.AVAILABLE);

@@ -33,7 +33,7 @@ class LivenessSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("liveness", Plan::ofLiveness, 0, QUICK_SEEDS))
                 .isGreaterThan(3L * QUICK_SEEDS);
     }
 }

@@ -2,8 +2,8 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  * reaches a majority of the configuration when it does.
  */
 final class Log {
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<LogEntry> entries = new ArrayList<>();
     private final List<Long> agreedNanos = new ArrayList<>();
     private final Map<Long, List<Proposal>> waiting = new HashMap<>();
     private final Set<Integer> configured = new HashSet<>();
-    private final IdentityHashMap<Command, Request.IdempotencyKey> keys = new IdentityHashMap<>();
+    private final IdentityHashMap<Command, CommandRequest.IdempotencyKey> keys = new IdentityHashMap<>();
     private long sequence;
     int leader = -1;
 
@@ -35,12 +35,12 @@ final class Log {
         return entries.size();
     }
 
-    Entry entry(int index) {
+    LogEntry entry(int index) {
         return entries.get(index);
     }
 
     /** When it was agreed on. */
-    long agreedNanos(int index) {
+    long committedNanos(int index) {
         return agreedNanos.get(index);
     }
 
@@ -49,7 +49,7 @@ final class Log {
     }
 
     /** This command is sent with an idempotency key. */
-    void setKey(Command command, Request.IdempotencyKey key) {
+    void setKey(Command command, CommandRequest.IdempotencyKey key) {
         keys.put(command, key);
     }
 
@@ -62,16 +62,16 @@ final class Log {
 
     void append(String leaderId, long nowNanos, List<Proposal> proposals) {
         long number = ++sequence;
-        List<Request> requests = proposals.stream()
-                .map(one -> new Request(Optional.ofNullable(keys.get(one.command())), one.command()))
+        List<CommandRequest> requests = proposals.stream()
+                .map(one -> new CommandRequest(Optional.ofNullable(keys.get(one.command())), one.command()))
                 .toList();
-        entries.add(new Entry(leaderId, nowNanos / World.MILLI, new Batch(1, number, number, requests)));
+        entries.add(new LogEntry(leaderId, nowNanos / World.MILLI, new Batch(1, number, number, requests)));
         agreedNanos.add(nowNanos);
         waiting.put(number, proposals);
     }
 
     /** The first application of an entry: its results are those that are answered. */
-    void applied(int index, List<Result> results) {
+    void onApplied(int index, List<Result> results) {
         List<Proposal> proposals = waiting.remove(entries.get(index).batch().sequence());
         for (int i = 0; proposals != null && i < proposals.size(); i++) {
             proposals.get(i).answer().accept(results.get(i));

@@ -29,6 +29,6 @@ class LongSimulationTest {
 
     private static void assertNothingBreaks(String kind, LongFunction<Plan> plans, long from, long count)
             throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks(kind, plans, from, count)).isGreaterThan(2 * count);
+        assertThat(SeedRunner.assertNothingBreaks(kind, plans, from, count)).isGreaterThan(2 * count);
     }
 }

@@ -46,7 +46,7 @@ final class LossyMember implements MonitorActions {
     private final NodeMonitor monitor;
     private final MemberHeartbeat heartbeat = new MemberHeartbeat(Drift.BOUND);
     private final List<Probing> probing = new ArrayList<>();
-    private MemberMonitor watch;
+    private MemberMonitor memberMonitor;
     private long nowNanos = World.SECOND;
     private long incarnation = 100;
     private int epoch = 1;
@@ -66,17 +66,18 @@ final class LossyMember implements MonitorActions {
         this.repeats = repeats;
         this.random = new SplittableRandom(seed);
         this.monitor = new NodeMonitor(
-                "node-0", ClusterTiming.USUAL, new AlwaysHeld(), this, member -> random.nextLong(INTERVAL_NANOS));
+                "node-0", ClusterTiming.DEFAULT, new AlwaysHeld(), this, member -> random.nextLong(INTERVAL_NANOS));
         monitor.setNodes(LiveNodes.named("node-1", "node-2"));
         for (int other = 1; other <= OTHER_MEMBERS; other++) {
-            monitor.assigned(member(other, 1), nowNanos);
+            monitor.onAssigned(member(other, 1), nowNanos);
         }
         heartbeat.adopt(incarnation);
-        this.watch = monitor.assigned(member(incarnation, epoch), nowNanos).orElseThrow();
+        this.memberMonitor =
+                monitor.onAssigned(member(incarnation, epoch), nowNanos).orElseThrow();
     }
 
     /** A node that is in touch with the others all the time. */
-    private static final class AlwaysHeld implements NodeMonitor.Leases {
+    private static final class AlwaysHeld implements NodeMonitor.LeaseFactory {
         @Override
         public NodeLease ofNode(ClusterTiming timing) {
             return new NodeLease(1) {
@@ -117,15 +118,15 @@ final class LossyMember implements MonitorActions {
         }
         long probeNanos = first == null ? NEVER : first.probe().dueNanos();
         long repeatNanos = heartbeat.awaitsConfirmation() ? heartbeat.repeatDueNanos() : NEVER;
-        if (repeatNanos < watch.dueNanos() && repeatNanos < probeNanos) {
+        if (repeatNanos < memberMonitor.dueNanos() && repeatNanos < probeNanos) {
             nowNanos = repeatNanos;
             sendAck(heartbeat.repeated(nowNanos), nowNanos);
-        } else if (first != null && probeNanos < watch.dueNanos()) {
+        } else if (first != null && probeNanos < memberMonitor.dueNanos()) {
             nowNanos = probeNanos;
             probe(first);
         } else {
-            nowNanos = Math.max(nowNanos, watch.dueNanos());
-            monitor.turn(watch, nowNanos, false);
+            nowNanos = Math.max(nowNanos, memberMonitor.dueNanos());
+            monitor.tick(memberMonitor, nowNanos, false);
             while (pinged > 0) {
                 pinged--;
                 ack(pingSequence);
@@ -148,7 +149,8 @@ final class LossyMember implements MonitorActions {
     private void ack(long sequence) {
         if (arrives()) {
             long atNanos = nowNanos + HOP_NANOS;
-            long ack = heartbeat.pinged(incarnation, epoch, sequence, repeats ? watch.partNanos() : 0, atNanos);
+            long ack = heartbeat.pinged(
+                    incarnation, epoch, sequence, repeats ? memberMonitor.pingSpacingNanos() : 0, atNanos);
             if (ack != MemberHeartbeat.NONE) {
                 sendAck(ack, atNanos);
             }
@@ -158,9 +160,9 @@ final class LossyMember implements MonitorActions {
     private void sendAck(long ack, long sentNanos) {
         if (arrives()) {
             probing.clear();
-            long leaseNanos = monitor.acked(watch, epoch, ack, 0, sentNanos + HOP_NANOS);
+            long leaseNanos = monitor.onAck(memberMonitor, epoch, ack, 0, sentNanos + HOP_NANOS);
             if (leaseNanos > 0) {
-                confirm(watch.nextSequence(), sentNanos, leaseNanos);
+                confirm(memberMonitor.nextSequence(), sentNanos, leaseNanos);
             }
         }
     }
@@ -180,29 +182,29 @@ final class LossyMember implements MonitorActions {
     // ---- probes by the others
 
     @Override
-    public void report(MemberMonitor watch, PeerMessage.SeatState state) {
+    public void report(MemberMonitor memberMonitor, PeerMessage.SeatState state) {
         throw new IllegalStateException("this member has one seat");
     }
 
     @Override
-    public void askPeers(MemberMonitor of) {
+    public void requestPeerProbes(MemberMonitor of) {
         probing.clear();
         probing.add(new Probing("node-1", new PeerProbe(INTERVAL_NANOS, nowNanos + HOP_NANOS)));
         probing.add(new Probing("node-2", new PeerProbe(INTERVAL_NANOS, nowNanos + HOP_NANOS)));
     }
 
     private void probe(Probing probe) {
-        switch (probe.probe().turn(nowNanos)) {
+        switch (probe.probe().tick(nowNanos)) {
             case PING -> {
                 boolean asked = arrives();
-                if (asked && arrives() && probe.probe().answered()) {
+                if (asked && arrives() && probe.probe().onAnswer()) {
                     probing.remove(probe);
-                    monitor.probed(incarnation, epoch, probe.by(), true, nowNanos + 3 * HOP_NANOS);
+                    monitor.onProbeResult(incarnation, epoch, probe.by(), true, nowNanos + 3 * HOP_NANOS);
                 }
             }
             case FAILED -> {
                 probing.remove(probe);
-                monitor.probed(incarnation, epoch, probe.by(), false, nowNanos + HOP_NANOS);
+                monitor.onProbeResult(incarnation, epoch, probe.by(), false, nowNanos + HOP_NANOS);
             }
             case NOTHING -> {}
         }
@@ -221,7 +223,7 @@ final class LossyMember implements MonitorActions {
     @Override
     public void suspect(MemberMonitor of, LeaveReason reason) {
         removals++;
-        monitor.gone(incarnation);
+        monitor.stopMonitoring(incarnation);
         incarnation++;
         epoch = 1;
         heartbeat.adopt(incarnation);
@@ -232,9 +234,9 @@ final class LossyMember implements MonitorActions {
     private void again() {
         probing.clear();
         pinged = 0;
-        watch = monitor.assigned(member(incarnation, epoch), nowNanos).orElseThrow();
+        memberMonitor = monitor.onAssigned(member(incarnation, epoch), nowNanos).orElseThrow();
     }
 
     @Override
-    public void sooner(MemberMonitor of) {}
+    public void reschedule(MemberMonitor of) {}
 }

@@ -36,7 +36,7 @@ class LostMachineTest {
         Node node = simulation.nodes().get(simulation.log.leader);
         List<Client> lost = simulation.clients().stream()
                 .filter(client -> client.machine == node.place
-                        && client.memberIn(node.state).orElseThrow().spec().countsSeats())
+                        && client.memberIn(node.state).orElseThrow().spec().supportsSeats())
                 .toList();
         lost.forEach(Client::die);
         node.crash(false);
@@ -58,7 +58,7 @@ class LostMachineTest {
         for (long millis = 0; millis <= withinMillis; millis += 20) {
             simulation.world.runUntil(LOSS_NANOS + millis * World.MILLI);
             assertThat(simulation.clients())
-                    .allMatch(client -> !client.alive || !client.hasLease() || client.believes());
+                    .allMatch(client -> !client.alive || !client.hasLease() || client.believesItIsMember());
         }
 
         assertThat(removed)

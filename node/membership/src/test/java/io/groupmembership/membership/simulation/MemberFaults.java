@@ -28,7 +28,7 @@ final class MemberFaults extends Faults {
     }
 
     private void kill(Client client) {
-        world.tell(() -> client.name() + " dies");
+        world.trace(() -> client.name() + " dies");
         client.die();
     }
 
@@ -40,17 +40,18 @@ final class MemberFaults extends Faults {
     /** The kubelet sees its containers end, and its word comes to the nodes sooner or later. */
     void killWithEvidence() {
         anyMember(client -> {
-            world.tell(() -> client.name() + " dies with its application");
+            world.trace(() -> client.name() + " dies with its application");
             client.dieWithApplication();
             long incarnation = client.heartbeat.incarnation();
             for (int i = 0; i < 2; i++) {
                 Node node = anyNode();
                 world.after(
-                        mostly(World.MILLI, 6 * World.SECOND),
-                        () -> node.take(true, () -> node.hearsOfTheEnd(client.group, client.memberId, incarnation)));
+                        skewedBetween(World.MILLI, 6 * World.SECOND),
+                        () -> node.deliver(
+                                true, () -> node.onContainerEnded(client.group, client.memberId, incarnation)));
             }
             if (chance(0.5)) {
-                again(client, mostly(World.MILLI, 3 * World.SECOND));
+                again(client, skewedBetween(World.MILLI, 3 * World.SECOND));
             }
         });
     }
@@ -61,11 +62,11 @@ final class MemberFaults extends Faults {
     }
 
     void pause() {
-        anyMember(client -> pause(client, false, mostly(200 * World.MILLI, 15 * World.SECOND)));
+        anyMember(client -> pause(client, false, skewedBetween(200 * World.MILLI, 15 * World.SECOND)));
     }
 
     void suspend() {
-        anyMember(client -> pause(client, true, mostly(200 * World.MILLI, 15 * World.SECOND)));
+        anyMember(client -> pause(client, true, skewedBetween(200 * World.MILLI, 15 * World.SECOND)));
     }
 
     /** As when an old machine comes back, or a pod's name is used anew. */
@@ -78,7 +79,7 @@ final class MemberFaults extends Faults {
             if (ofThatName <= MAX_OF_A_NAME) {
                 simulation
                         .addClient(number, client.group, client.memberId)
-                        .ifPresent(second -> world.tell(() -> second.name() + " starts beside " + client.name()));
+                        .ifPresent(second -> world.trace(() -> second.name() + " starts beside " + client.name()));
             }
         });
     }
@@ -86,17 +87,17 @@ final class MemberFaults extends Faults {
     void restart() {
         anyMember(client -> {
             kill(client);
-            again(client, mostly(50 * World.MILLI, 4 * World.SECOND));
+            again(client, skewedBetween(50 * World.MILLI, 4 * World.SECOND));
         });
     }
 
     /** It goes, and soon a process of the same name comes: an orderly restart. */
     void leave() {
         anyMember(client -> {
-            world.tell(() -> client.name() + " leaves");
+            world.trace(() -> client.name() + " leaves");
             client.leave();
             if (chance(0.7)) {
-                again(client, mostly(World.MILLI, 5 * World.SECOND));
+                again(client, skewedBetween(World.MILLI, 5 * World.SECOND));
             }
             world.after(3 * World.SECOND, client::die);
         });
@@ -113,7 +114,7 @@ final class MemberFaults extends Faults {
     /** A member that hears nothing, or is not heard, by any node. */
     void silence() {
         boolean towards = chance(0.5);
-        long nanos = mostly(World.SECOND, 20 * World.SECOND);
+        long nanos = skewedBetween(World.SECOND, 20 * World.SECOND);
         anyMember(client -> {
             for (Node node : simulation.nodes()) {
                 cutFor(towards ? node : client, towards ? client : node, nanos);
@@ -135,7 +136,7 @@ final class MemberFaults extends Faults {
     /** It loses one node or two, and may be evicted meanwhile. */
     void cutSeats() {
         anyMember(client -> {
-            long nanos = mostly(leaseNanos(client), 12 * World.SECOND);
+            long nanos = skewedBetween(leaseNanos(client), 12 * World.SECOND);
             cutBothFor(anyNode(), client, nanos);
             if (chance(0.5)) {
                 cutBothFor(anyNode(), client, nanos);
@@ -171,18 +172,18 @@ final class MemberFaults extends Faults {
     }
 
     /** Whichever node monitors it does not reach it any more, again and again. */
-    void chase() {
-        long untilNanos = world.now() + mostly(4 * World.SECOND, 25 * World.SECOND);
-        anyMember(client -> chase(client, untilNanos));
+    void cutFromEachMonitor() {
+        long untilNanos = world.now() + skewedBetween(4 * World.SECOND, 25 * World.SECOND);
+        anyMember(client -> cutFromEachMonitor(client, untilNanos));
     }
 
-    private void chase(Client client, long untilNanos) {
+    private void cutFromEachMonitor(Client client, long untilNanos) {
         if (world.now() < untilNanos) {
             long nanos = between(World.SECOND, 6 * World.SECOND);
             simulation
                     .monitorOf(client)
                     .ifPresent(monitor -> cutFor(monitor, client, Math.min(nanos, untilNanos - world.now())));
-            world.after(between(100 * World.MILLI, 3 * World.SECOND), () -> chase(client, untilNanos));
+            world.after(between(100 * World.MILLI, 3 * World.SECOND), () -> cutFromEachMonitor(client, untilNanos));
         }
     }
 
@@ -239,18 +240,18 @@ final class MemberFaults extends Faults {
     void slowLink() {
         anyMember(client -> {
             long eachWayNanos = between(0, leaseNanos(client));
-            world.tell(() -> "datagrams of " + client.name() + " take " + eachWayNanos / World.MILLI + " ms each way");
-            world.slowLinkFor(client.place, eachWayNanos, mostly(World.SECOND, 20 * World.SECOND));
+            world.trace(() -> "datagrams of " + client.name() + " take " + eachWayNanos / World.MILLI + " ms each way");
+            world.slowLinkFor(client.place, eachWayNanos, skewedBetween(World.SECOND, 20 * World.SECOND));
         });
     }
 
     /** How the network is from now on. */
-    void weather() {
-        world.loss = chance(0.5) ? 0 : mostly(0, 40) / 100.0;
+    void changeNetworkQuality() {
+        world.loss = chance(0.5) ? 0 : skewedBetween(0, 40) / 100.0;
         world.duplicates = chance(0.5) ? 0 : 0.1;
         world.latePercent = chance(0.5) ? 0 : 1 + oneOf(29);
-        world.latestNanos = mostly(10 * World.MILLI, 12 * World.SECOND);
-        world.tell(() -> "loss " + world.loss + ", " + world.latePercent + " % up to " + world.latestNanos / World.MILLI
-                + " ms late");
+        world.maxDelayNanos = skewedBetween(10 * World.MILLI, 12 * World.SECOND);
+        world.trace(() -> "loss " + world.loss + ", " + world.latePercent + " % up to "
+                + world.maxDelayNanos / World.MILLI + " ms late");
     }
 }

@@ -7,10 +7,10 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.RestoreWait;
+import io.groupmembership.membership.state.RestoreLeaseWait;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -45,8 +45,8 @@ class MixedMutationTest {
                 }),
                 new BrokenRule("the wait after a restore follows the present policies", "two leaders", new Parts() {
                     @Override
-                    RestoreWait restoreWait(long nowNanos) {
-                        return new RestoreWait(nowNanos) {
+                    RestoreLeaseWait restoreWait(long nowNanos) {
+                        return new RestoreLeaseWait(nowNanos) {
                             @Override
                             protected long lengthMillis(MembershipState state) {
                                 return Math.min(super.lengthMillis(state), state.longestLeaseMillis());
@@ -62,8 +62,8 @@ class MixedMutationTest {
                 }),
                 new BrokenRule("a recalled shard leaves room for a free one", "no effect", 532, new Parts() {
                     @Override
-                    ShardPlanner shardPlanner(HeirCheck heirs) {
-                        return new OverlooksHeldShards(heirs);
+                    ShardPlanner shardPlanner(TransfereeCheck transferees) {
+                        return new OverlooksHeldShards(transferees);
                     }
                 }),
                 new BrokenRule("a silent seat stays", "locked out", new Parts() {
@@ -85,12 +85,12 @@ class MixedMutationTest {
     }
 
     private static final class OverlooksHeldShards extends ShardPlanner {
-        OverlooksHeldShards(HeirCheck heirs) {
-            super(heirs);
+        OverlooksHeldShards(TransfereeCheck transferees) {
+            super(transferees);
         }
 
         @Override
-        public List<Command.Move> plan(ShardMap map, long nowNanos) {
+        public List<Command.ShardMove> plan(ShardMap map, long nowNanos) {
             ShardSummary all = map.summary();
             List<ShardSummary.Taker> takers = all.takers().stream()
                     .map(taker -> new ShardSummary.Taker(taker.member(), taker.capacity(), 0))
@@ -101,7 +101,9 @@ class MixedMutationTest {
                             IntStream.range(0, all.count())
                                     .mapToLong(map::owner)
                                     .toArray(),
-                            IntStream.range(0, all.count()).mapToLong(map::heir).toArray()),
+                            IntStream.range(0, all.count())
+                                    .mapToLong(map::transferee)
+                                    .toArray()),
                     nowNanos);
         }
     }

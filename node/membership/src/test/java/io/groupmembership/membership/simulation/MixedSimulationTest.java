@@ -10,6 +10,7 @@ class MixedSimulationTest {
 
     @Test
     void nothingBreaksInAHundredSeeds() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("mixed", Plan::ofMixed, 0, SEEDS)).isGreaterThan(3L * SEEDS);
+        assertThat(SeedRunner.assertNothingBreaks("mixed", Plan::ofMixed, 0, SEEDS))
+                .isGreaterThan(3L * SEEDS);
     }
 }

@@ -22,13 +22,13 @@ final class MutantMonitors {
     static final class Unreconciled extends NodeMonitor {
         Unreconciled(
                 String nodeId, ClusterTiming timing, MonitorActions actions, ToLongFunction<MonitoredMember> phase) {
-            super(nodeId, timing, Leases.USUAL, actions, phase);
+            super(nodeId, timing, LeaseFactory.DEFAULT, actions, phase);
         }
 
         /** It takes up what is new to it, and lets go of nothing. */
         @Override
         public void reconcile(Collection<MonitoredMember> members, long nowNanos) {
-            members.forEach(member -> assigned(member, nowNanos));
+            members.forEach(member -> onAssigned(member, nowNanos));
         }
     }
 
@@ -39,17 +39,19 @@ final class MutantMonitors {
 
         BeginsAnewWhenLate(
                 String nodeId, ClusterTiming timing, MonitorActions actions, ToLongFunction<MonitoredMember> phase) {
-            super(nodeId, timing, Leases.USUAL, actions, phase);
+            super(nodeId, timing, LeaseFactory.DEFAULT, actions, phase);
             this.nodeId = nodeId;
             this.actions = actions;
         }
 
         @Override
-        public void turn(MemberMonitor watch, long nowNanos, boolean unread) {
-            if (isLeaseHeld(nowNanos) && watch.missed() > 0 && nowNanos - watch.dueNanos() > watch.partNanos()) {
-                actions.assign(watch, nodeId);
+        public void tick(MemberMonitor memberMonitor, long nowNanos, boolean unread) {
+            if (isLeaseHeld(nowNanos)
+                    && memberMonitor.missedRounds() > 0
+                    && nowNanos - memberMonitor.dueNanos() > memberMonitor.pingSpacingNanos()) {
+                actions.assign(memberMonitor, nodeId);
             }
-            super.turn(watch, nowNanos, unread);
+            super.tick(memberMonitor, nowNanos, unread);
         }
     }
 
@@ -57,19 +59,19 @@ final class MutantMonitors {
     static final class ForgetsFormerLeases extends NodeMonitor {
         ForgetsFormerLeases(
                 String nodeId, ClusterTiming timing, MonitorActions actions, ToLongFunction<MonitoredMember> phase) {
-            super(nodeId, timing, Leases.USUAL, actions, phase);
+            super(nodeId, timing, LeaseFactory.DEFAULT, actions, phase);
         }
 
         @Override
-        public void policyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
-            super.policyChanged(group, policy, nowNanos - 60 * World.SECOND);
+        public void onPolicyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
+            super.onPolicyChanged(group, policy, nowNanos - 60 * World.SECOND);
         }
     }
 
     static final class SuspectsOnce extends NodeMonitor {
         SuspectsOnce(
                 String nodeId, ClusterTiming timing, MonitorActions actions, ToLongFunction<MonitoredMember> phase) {
-            super(nodeId, timing, Leases.USUAL, new Once(actions), phase);
+            super(nodeId, timing, LeaseFactory.DEFAULT, new Once(actions), phase);
         }
 
         private record Once(MonitorActions actions, Set<MemberMonitor> said) implements MonitorActions {
@@ -78,45 +80,46 @@ final class MutantMonitors {
             }
 
             @Override
-            public void suspect(MemberMonitor watch, LeaveReason reason) {
-                if (said.add(watch)) {
-                    actions.suspect(watch, reason);
+            public void suspect(MemberMonitor memberMonitor, LeaveReason reason) {
+                if (said.add(memberMonitor)) {
+                    actions.suspect(memberMonitor, reason);
                 }
             }
 
             @Override
-            public MemberMonitor begin(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
-                return actions.begin(member, lease, nowNanos, firstNanos);
+            public MemberMonitor createMonitor(
+                    MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+                return actions.createMonitor(member, lease, nowNanos, firstNanos);
             }
 
             @Override
-            public void ended(MemberMonitor watch) {
-                actions.ended(watch);
+            public void onEnded(MemberMonitor memberMonitor) {
+                actions.onEnded(memberMonitor);
             }
 
             @Override
-            public void report(MemberMonitor watch, PeerMessage.SeatState state) {
-                actions.report(watch, state);
+            public void report(MemberMonitor memberMonitor, PeerMessage.SeatState state) {
+                actions.report(memberMonitor, state);
             }
 
             @Override
-            public void ping(MemberMonitor watch, long sequence) {
-                actions.ping(watch, sequence);
+            public void ping(MemberMonitor memberMonitor, long sequence) {
+                actions.ping(memberMonitor, sequence);
             }
 
             @Override
-            public void askPeers(MemberMonitor watch) {
-                actions.askPeers(watch);
+            public void requestPeerProbes(MemberMonitor memberMonitor) {
+                actions.requestPeerProbes(memberMonitor);
             }
 
             @Override
-            public void assign(MemberMonitor watch, String to) {
-                actions.assign(watch, to);
+            public void assign(MemberMonitor memberMonitor, String to) {
+                actions.assign(memberMonitor, to);
             }
 
             @Override
-            public void sooner(MemberMonitor watch) {
-                actions.sooner(watch);
+            public void reschedule(MemberMonitor memberMonitor) {
+                actions.reschedule(memberMonitor);
             }
         }
     }
@@ -141,12 +144,12 @@ final class MutantMonitors {
         }
 
         @Override
-        public void policyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
+        public void onPolicyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
             leases.cut(nowNanos + policy.leaseMillis() * World.MILLI);
-            super.policyChanged(group, policy, nowNanos);
+            super.onPolicyChanged(group, policy, nowNanos);
         }
 
-        private static final class Shrinking implements Leases {
+        private static final class Shrinking implements LeaseFactory {
             private final Set<Cut> made = new HashSet<>();
 
             void cut(long endNanos) {
@@ -197,20 +200,20 @@ final class MutantMonitors {
 
         RepeatsLonger(
                 String nodeId, ClusterTiming timing, MonitorActions actions, ToLongFunction<MonitoredMember> phase) {
-            super(nodeId, timing, Leases.USUAL, actions, phase);
+            super(nodeId, timing, LeaseFactory.DEFAULT, actions, phase);
             this.actions = actions;
         }
 
         @Override
-        public void policyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
-            for (MemberMonitor watch : watches()) {
-                if (watch.member().group().equals(group)
-                        && policy.leaseMillis() > watch.policy().leaseMillis()
+        public void onPolicyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
+            for (MemberMonitor memberMonitor : monitors()) {
+                if (memberMonitor.member().group().equals(group)
+                        && policy.leaseMillis() > memberMonitor.policy().leaseMillis()
                         && actions instanceof NodeHeartbeats heartbeats) {
-                    heartbeats.confirmAgain(watch, policy.leaseMillis() * World.MILLI);
+                    heartbeats.confirmAgain(memberMonitor, policy.leaseMillis() * World.MILLI);
                 }
             }
-            super.policyChanged(group, policy, nowNanos);
+            super.onPolicyChanged(group, policy, nowNanos);
         }
     }
 }

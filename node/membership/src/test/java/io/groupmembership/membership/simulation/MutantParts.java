@@ -5,9 +5,9 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.membership.detection.NodeFlapHistory;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeMonitor;
-import io.groupmembership.membership.detection.NodeReturns;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
 import io.groupmembership.protocol.lease.NodeLease;
 import java.util.List;
@@ -29,10 +29,10 @@ final class MutantParts {
         };
     }
 
-    static Parts leases(NodeMonitor.Leases leases) {
+    static Parts leases(NodeMonitor.LeaseFactory leases) {
         return new Parts() {
             @Override
-            NodeMonitor.Leases leases(LongSupplier clock) {
+            NodeMonitor.LeaseFactory leases(LongSupplier clock) {
                 return leases;
             }
         };
@@ -60,8 +60,8 @@ final class MutantParts {
     static Parts nodeLeaseFromApplying() {
         return new Parts() {
             @Override
-            NodeMonitor.Leases leases(LongSupplier clock) {
-                return new NodeMonitor.Leases() {
+            NodeMonitor.LeaseFactory leases(LongSupplier clock) {
+                return new NodeMonitor.LeaseFactory() {
                     @Override
                     public NodeLease ofNode(ClusterTiming timing) {
                         return new NodeLease(timing.nodeLeaseMillis() * World.MILLI) {
@@ -90,35 +90,35 @@ final class MutantParts {
     }
 
     /** Members are given back to a node whenever it returns. */
-    static Parts impatientRoll() {
+    static Parts impatientNodeLiveness() {
         return new Parts() {
             @Override
-            NodeLiveness nodeRoll(ClusterTiming timing, NodeReturns returns, long nowNanos) {
+            NodeLiveness nodeLiveness(ClusterTiming timing, NodeFlapHistory returns, long nowNanos) {
                 return new NodeLiveness(timing, returns, nowNanos) {
                     @Override
-                    public List<Command> turn(
+                    public List<Command> tick(
                             long commitIndex, List<NodeRecord> nodes, LongSupplier longestLeaseMillis, long now) {
-                        return super.turn(commitIndex, nodes, () -> -timing.nodeLeaseMillis(), now);
+                        return super.tick(commitIndex, nodes, () -> -timing.nodeLeaseMillis(), now);
                     }
                 };
             }
         };
     }
 
-    static Parts roll(boolean outside) {
+    static Parts nodeLiveness(boolean outside) {
         return new Parts() {
             @Override
-            NodeLiveness nodeRoll(ClusterTiming timing, NodeReturns returns, long nowNanos) {
+            NodeLiveness nodeLiveness(ClusterTiming timing, NodeFlapHistory returns, long nowNanos) {
                 return new NodeLiveness(timing, returns, nowNanos) {
                     @Override
-                    public void heard(Command.Beat beat, Set<String> configured, long now) {
+                    public void onBeat(Command.Beat beat, Set<String> configured, long now) {
                         boolean configuredNode = configured.contains(beat.nodeId());
                         if (configuredNode != outside) {
                             Command.Beat upToDate =
                                     new Command.Beat(beat.nodeId(), beat.bootId(), beat.nonce(), Long.MAX_VALUE);
-                            super.heard(upToDate, Set.of(beat.nodeId()), now);
+                            super.onBeat(upToDate, Set.of(beat.nodeId()), now);
                         } else {
-                            super.heard(beat, configured, now);
+                            super.onBeat(beat, configured, now);
                         }
                     }
                 };

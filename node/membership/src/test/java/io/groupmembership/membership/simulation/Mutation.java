@@ -34,21 +34,23 @@ record Mutation(String name, int from, int seeds, Parts parts) {
 
     static List<Mutation> all() {
         return List.of(
-                new Mutation("lease counted from the ping", 10, MutantParts.member(clock -> new Believer() {
-                    @Override
-                    public long pinged(long incarnation, int epoch, long sequence, long repeatNanos, long nowNanos) {
-                        long ack = super.pinged(incarnation, epoch, sequence, repeatNanos, nowNanos);
-                        if (ack != NONE) {
-                            believe(nowNanos);
-                        }
-                        return ack;
-                    }
-                })),
+                new Mutation(
+                        "lease counted from the ping", 10, MutantParts.member(clock -> new OverlongLeaseHeartbeat() {
+                            @Override
+                            public long pinged(
+                                    long incarnation, int epoch, long sequence, long repeatNanos, long nowNanos) {
+                                long ack = super.pinged(incarnation, epoch, sequence, repeatNanos, nowNanos);
+                                if (ack != NONE) {
+                                    believe(nowNanos);
+                                }
+                                return ack;
+                            }
+                        })),
                 new Mutation(
                         "lease counted from the confirmation's receipt",
                         400,
                         20,
-                        MutantParts.member(clock -> new Believer() {
+                        MutantParts.member(clock -> new OverlongLeaseHeartbeat() {
                             @Override
                             public boolean confirmed(
                                     long incarnation,
@@ -60,16 +62,19 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                                 return super.confirmed(incarnation, epoch, sequence, nowNanos, granted, nowNanos);
                             }
                         })),
-                new Mutation("lease counted from the join's answer", 30, MutantParts.member(clock -> new Believer() {
-                    @Override
-                    public boolean adopt(long newIncarnation) {
-                        boolean adopted = super.adopt(newIncarnation);
-                        if (adopted) {
-                            believe(clock.getAsLong());
-                        }
-                        return adopted;
-                    }
-                })),
+                new Mutation(
+                        "lease counted from the join's answer",
+                        30,
+                        MutantParts.member(clock -> new OverlongLeaseHeartbeat() {
+                            @Override
+                            public boolean adopt(long newIncarnation) {
+                                boolean adopted = super.adopt(newIncarnation);
+                                if (adopted) {
+                                    believe(clock.getAsLong());
+                                }
+                                return adopted;
+                            }
+                        })),
                 new Mutation("no drift margin", 30, MutantParts.member(clock -> new MemberHeartbeat(new Drift(0)))),
                 new Mutation("the member's clock stops in a suspension", 40, new Parts() {
                     @Override
@@ -83,7 +88,7 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                         return true;
                     }
                 }),
-                new Mutation("no node lease", 40, MutantParts.leases(new NodeMonitor.Leases() {
+                new Mutation("no node lease", 40, MutantParts.leases(new NodeMonitor.LeaseFactory() {
                     @Override
                     public NodeLease ofNode(ClusterTiming timing) {
                         return new NodeLease(1) {
@@ -102,7 +107,9 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                     }
                 }),
                 new Mutation(
-                        "NodeDown without A in the takeover's wait", 80, MutantParts.leases(new NodeMonitor.Leases() {
+                        "NodeDown without A in the takeover's wait",
+                        80,
+                        MutantParts.leases(new NodeMonitor.LeaseFactory() {
                             @Override
                             public GrantedLease takenOver(long nowNanos, long longestNanos, ClusterTiming timing) {
                                 return new GrantedLease(nowNanos, 0, longestNanos, timing.drift());
@@ -118,7 +125,7 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                         "no reconciliation after a snapshot",
                         20,
                         MutantParts.monitor(MutantMonitors.Unreconciled::new)),
-                new Mutation("confirming after suspecting", 60, MutantParts.leases(new NodeMonitor.Leases() {
+                new Mutation("confirming after suspecting", 60, MutantParts.leases(new NodeMonitor.LeaseFactory() {
                     @Override
                     public GrantedLease fresh() {
                         return new GrantedLease() {
@@ -167,26 +174,38 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                         return true;
                     }
                 }),
-                new Mutation("sequence compared without the epoch", 10, MutantParts.member(clock -> new Believer() {
-                    private long newest;
+                new Mutation(
+                        "sequence compared without the epoch",
+                        10,
+                        MutantParts.member(clock -> new OverlongLeaseHeartbeat() {
+                            private long newest;
 
-                    @Override
-                    public long pinged(long incarnation, int epoch, long sequence, long repeatNanos, long nowNanos) {
-                        return isNews(sequence) ? super.pinged(incarnation, 1, sequence, repeatNanos, nowNanos) : NONE;
-                    }
+                            @Override
+                            public long pinged(
+                                    long incarnation, int epoch, long sequence, long repeatNanos, long nowNanos) {
+                                return isNews(sequence)
+                                        ? super.pinged(incarnation, 1, sequence, repeatNanos, nowNanos)
+                                        : NONE;
+                            }
 
-                    @Override
-                    public boolean confirmed(
-                            long incarnation, int epoch, long sequence, long sent, long granted, long nowNanos) {
-                        return isNews(sequence) && super.confirmed(incarnation, 1, sequence, sent, granted, nowNanos);
-                    }
+                            @Override
+                            public boolean confirmed(
+                                    long incarnation,
+                                    int epoch,
+                                    long sequence,
+                                    long sent,
+                                    long granted,
+                                    long nowNanos) {
+                                return isNews(sequence)
+                                        && super.confirmed(incarnation, 1, sequence, sent, granted, nowNanos);
+                            }
 
-                    private boolean isNews(long sequence) {
-                        boolean news = sequence > newest;
-                        newest = Math.max(newest, sequence);
-                        return news;
-                    }
-                })),
+                            private boolean isNews(long sequence) {
+                                boolean news = sequence > newest;
+                                newest = Math.max(newest, sequence);
+                                return news;
+                            }
+                        })),
                 new Mutation(
                         "a shrunk policy applied at once",
                         140,
@@ -196,18 +215,19 @@ record Mutation(String name, int from, int seeds, Parts parts) {
                         "an old confirmation repeated with a longer lease",
                         10,
                         MutantParts.monitor(MutantMonitors.RepeatsLonger::new)),
-                new Mutation("a nonce counted from a node that applies nothing", 20, MutantParts.roll(false)),
+                new Mutation("a nonce counted from a node that applies nothing", 20, MutantParts.nodeLiveness(false)),
                 new Mutation("a node that registers counts as live", 160, 10, new Parts() {
                     @Override
                     public boolean registeringRevives() {
                         return true;
                     }
                 }),
-                new Mutation("members given back whenever a node returns", 40, 30, MutantParts.impatientRoll()),
+                new Mutation("members given back whenever a node returns", 40, 30, MutantParts.impatientNodeLiveness()),
                 new Mutation(
                         "a late monitor that begins anew",
                         20,
                         MutantParts.monitor(MutantMonitors.BeginsAnewWhenLate::new)),
-                new Mutation("a nonce counted from a node out of the configuration", 20, MutantParts.roll(true)));
+                new Mutation(
+                        "a nonce counted from a node out of the configuration", 20, MutantParts.nodeLiveness(true)));
     }
 }

@@ -1,25 +1,25 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.EventBuffer;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.RecordedEvents;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
-import io.groupmembership.membership.detection.Concerns;
+import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitoredMember;
-import io.groupmembership.membership.detection.NodeReturns;
+import io.groupmembership.membership.detection.NodeFlapHistory;
+import io.groupmembership.membership.lead.LegacyHandovers;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.OldAgents;
-import io.groupmembership.membership.state.RestoreWait;
+import io.groupmembership.membership.state.RestoreLeaseWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.lease.OwnState;
@@ -44,7 +44,7 @@ final class Node extends Actor implements EventSink {
     MembershipState state;
     NodeHeartbeats heartbeats;
     NodeAvailability availability;
-    NodeReturns returns = new NodeReturns();
+    NodeFlapHistory flapHistory = new NodeFlapHistory();
     final List<ViewStream> streams = new ArrayList<>();
     int appliedTo = -1;
 
@@ -54,12 +54,12 @@ final class Node extends Actor implements EventSink {
     /** Up to where it has the log itself, on its disk. */
     private int receivedTo = -1;
 
-    private Concerns concerns = new Concerns();
-    private OldAgents oldAgents = new OldAgents();
-    private RestoreWait restoreWait = new RestoreWait(0);
+    private LastChangeIndex lastChanges = new LastChangeIndex();
+    private LegacyHandovers legacyHandovers = new LegacyHandovers();
+    private RestoreLeaseWait restoreWait = new RestoreLeaseWait(0);
     private long bootId;
     private long beats;
-    private @Nullable Leading leading;
+    private @Nullable RaftLeaderRole leaderRole;
     private byte @Nullable [] disk;
     private int diskTo = -1;
 
@@ -91,10 +91,10 @@ final class Node extends Actor implements EventSink {
         bootId = machine(place).bootId(world.random.nextLong());
         beats = 0;
         restoreWait = simulation.parts.restoreWait(clockNow());
-        oldAgents = simulation.parts.oldAgents();
-        concerns = new Concerns();
-        leading = null;
-        returns = new NodeReturns();
+        legacyHandovers = simulation.parts.legacyHandovers();
+        lastChanges = new LastChangeIndex();
+        leaderRole = null;
+        flapHistory = new NodeFlapHistory();
         heartbeats = new NodeHeartbeats(simulation, this);
         availability = new NodeAvailability(simulation, this);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::beat);
@@ -105,7 +105,7 @@ final class Node extends Actor implements EventSink {
     /** The process ends. With its memory goes the state, but for what is on the disk. */
     void crash(boolean losesDisk) {
         die();
-        streams.forEach(ViewStream::nodeEnded);
+        streams.forEach(ViewStream::onNodeEnded);
         streams.clear();
         if (simulation.log.leader == place) {
             simulation.log.leader = -1;
@@ -158,7 +158,7 @@ final class Node extends Actor implements EventSink {
     boolean accepts(Command command) {
         boolean tooEarly = command instanceof Command.Join
                 && simulation.parts.waitsForEarlierLeases()
-                && restoreWait.leftNanos(state, clockNow()) > 0;
+                && restoreWait.remainingNanos(state, clockNow()) > 0;
         return servesClients() && !tooEarly;
     }
 
@@ -167,14 +167,14 @@ final class Node extends Actor implements EventSink {
         state.member(group, memberId)
                 .filter(member -> member.incarnation() == incarnation && isUpToDate())
                 .ifPresent(member -> {
-                    switch (oldAgents.decide(group, member, clockNow())) {
-                        case OldAgents.Decision.Ignore _ -> {}
-                        case OldAgents.Decision.Wait(long nanos) ->
+                    switch (legacyHandovers.decide(group, member, clockNow())) {
+                        case LegacyHandovers.Decision.Ignore _ -> {}
+                        case LegacyHandovers.Decision.Wait(long nanos) ->
                             world.timer(
                                     this,
                                     clock.trueTimeOf(clockNow() + nanos),
                                     () -> oldAgentGivesUp(group, memberId, incarnation));
-                        case OldAgents.Decision.GiveUp(long token) ->
+                        case LegacyHandovers.Decision.GiveUp(long token) ->
                             simulation.raft.propose(
                                     this,
                                     new Command.Amend(
@@ -207,21 +207,21 @@ final class Node extends Actor implements EventSink {
         return state.node(nodeId).map(NodeRecord::slot).orElse(Integer.MAX_VALUE);
     }
 
-    Client.News newsFor(MemberMonitor watch) {
-        MonitoredMember member = watch.member();
-        if (watch.fingerprint() != OwnState.NEEDS_STREAM
-                && watch.equals(heartbeats.monitor.find(watch.incarnation(), watch.seat()))
-                && watch.fingerprint() != state.fingerprint(member.group(), member.member())) {
+    Client.StateHint stateHintFor(MemberMonitor memberMonitor) {
+        MonitoredMember member = memberMonitor.member();
+        if (memberMonitor.fingerprint() != OwnState.NEEDS_STREAM
+                && memberMonitor.equals(heartbeats.monitor.find(memberMonitor.incarnation(), memberMonitor.seat()))
+                && memberMonitor.fingerprint() != state.fingerprint(member.group(), member.member())) {
             throw new Violation("fingerprint: " + nodeId + " hides a change from " + member.memberId());
         }
-        return new Client.News(
+        return new Client.StateHint(
                 state.viewNumber(member.group()),
-                sendsWholeViews() ? 0 : simulation.parts.ownPosition(concerns.positionOf(member.incarnation())),
-                watch.fingerprint());
+                sendsWholeViews() ? 0 : simulation.parts.ownPosition(lastChanges.positionOf(member.incarnation())),
+                memberMonitor.fingerprint());
     }
 
-    private void concern(LongPredicate incarnations) {
-        streams.stream().filter(stream -> incarnations.test(stream.incarnation)).forEach(ViewStream::concern);
+    private void notifyStreams(LongPredicate incarnations) {
+        streams.stream().filter(stream -> incarnations.test(stream.incarnation)).forEach(ViewStream::onOwnStateChanged);
     }
 
     private void flushStreams() {
@@ -241,7 +241,7 @@ final class Node extends Actor implements EventSink {
     void fetch() {
         if (canFetch()) {
             if (simulation.log.size() - receivedTo > Simulation.KEPT_ENTRIES) {
-                install();
+                installSnapshot();
             }
             receivedTo = simulation.log.size() - 1;
         }
@@ -249,33 +249,33 @@ final class Node extends Actor implements EventSink {
     }
 
     private void applyDue() {
-        while (runs() && appliedTo < receivedTo) {
+        while (isRunning() && appliedTo < receivedTo) {
             int index = appliedTo + 1;
-            long dueNanos = simulation.log.agreedNanos(index) + lagNanos;
+            long dueNanos = simulation.log.committedNanos(index) + lagNanos;
             if (dueNanos > world.now()) {
                 world.timer(this, dueNanos, this::applyDue);
                 return;
             }
             appliedTo = index;
-            Entry entry = simulation.log.entry(index);
-            RecordedEvents events = new RecordedEvents() {
+            LogEntry entry = simulation.log.entry(index);
+            EventBuffer events = new EventBuffer() {
                 @Override
-                public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+                public void onShardsChanged(GroupKey group, Set<Long> incarnations) {
                     // at once, because a later command may drain the member that got a shard
-                    simulation.shardChecks.changed(state, group, incarnations);
-                    super.shardsChanged(group, incarnations);
+                    simulation.shardChecks.onShardsChanged(state, group, incarnations);
+                    super.onShardsChanged(group, incarnations);
                 }
             };
             List<Result> results = state.apply(entry, index, events);
             events.replayTo(this);
-            if (leading != null) {
-                leading.applied(entry);
+            if (leaderRole != null) {
+                leaderRole.onApplied(entry);
             }
-            simulation.log.applied(index, results);
+            simulation.log.onApplied(index, results);
         }
     }
 
-    private void install() {
+    private void installSnapshot() {
         Optional<Node> from = simulation.mostRecent().filter(node -> node.appliedTo > appliedTo);
         if (from.isPresent()) {
             state = SimulatedState.restore(
@@ -287,14 +287,14 @@ final class Node extends Actor implements EventSink {
     }
 
     private void reconcile() {
-        others();
+        updateLiveNodes();
         heartbeats.reconcile(members());
-        members().forEach(member -> concerns.add(member.incarnation(), state.position()));
-        oldAgents.forgetAll();
-        if (leading != null) {
-            state.shardedGroups().forEach(leading::shardsChanged);
+        members().forEach(member -> lastChanges.add(member.incarnation(), state.position()));
+        legacyHandovers.forgetAll();
+        if (leaderRole != null) {
+            state.shardedGroups().forEach(leaderRole::onShardsChanged);
         }
-        concern(_ -> true);
+        notifyStreams(_ -> true);
         flushStreams();
     }
 
@@ -303,32 +303,32 @@ final class Node extends Actor implements EventSink {
         state.node(nodeId)
                 .ifPresent(me -> state.forEachMonitoredBy(
                         me.slot(),
-                        (group, member) -> members.add(MonitoredMember.by(
+                        (group, member) -> members.add(MonitoredMember.forSlot(
                                 me.slot(), group.group(), member, state.policy(group.group()), group.view()))));
         members.replaceAll(this::withFingerprint);
         return members;
     }
 
     /** The monitor watches just those that the state gives to this node, each under the epoch that the state says. */
-    void watchesWhatItShould() {
+    void checkMonitoredMembers() {
         List<MonitoredMember> members = members().stream()
-                .flatMap(member -> member.member().seatNumbers().stream().map(member::at))
+                .flatMap(member -> member.member().seatNumbers().stream().map(member::atSeat))
                 .filter(Objects::nonNull)
                 .toList();
-        if (heartbeats.monitor.watches().size() != members.size()) {
+        if (heartbeats.monitor.monitors().size() != members.size()) {
             throw new Violation("completeness: " + nodeId + " watches "
-                    + heartbeats.monitor.watches().size() + " members, and is to watch " + members.size());
+                    + heartbeats.monitor.monitors().size() + " members, and is to watch " + members.size());
         }
         for (MonitoredMember member : members) {
-            MemberMonitor watch = heartbeats.monitor.find(member.incarnation(), member.seat());
-            if (watch == null || watch.epoch() != member.assignmentEpoch()) {
+            MemberMonitor memberMonitor = heartbeats.monitor.find(member.incarnation(), member.seat());
+            if (memberMonitor == null || memberMonitor.epoch() != member.assignmentEpoch()) {
                 throw new Violation(
                         "completeness: " + nodeId + " does not watch " + NodeHeartbeats.describe(member.member()));
             }
         }
     }
 
-    private void others() {
+    private void updateLiveNodes() {
         heartbeats.monitor.setNodes(
                 state.nodes().stream().filter(NodeRecord::live).toList());
     }
@@ -336,20 +336,20 @@ final class Node extends Actor implements EventSink {
     // ---- what applying changes
 
     @Override
-    public void viewChanged(ViewChange change) {
-        simulation.checks.installed(this, change);
-        availability.viewChanged(change);
-        oldAgents.viewChanged(state, change, clockNow());
+    public void onViewChanged(ViewChange change) {
+        simulation.checks.onViewInstalled(this, change);
+        availability.onViewChanged(change);
+        legacyHandovers.onViewChanged(state, change, clockNow());
         if (sendsWholeViews()) {
             flushStreams();
         }
     }
 
     @Override
-    public void concerned(GroupKey group, Set<Long> incarnations, long position) {
-        if (simulation.parts.tellsOfConcerns()) {
-            incarnations.forEach(incarnation -> concerns.add(incarnation, position));
-            concern(incarnations::contains);
+    public void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {
+        if (simulation.parts.notifiesOwnStateChanges()) {
+            incarnations.forEach(incarnation -> lastChanges.add(incarnation, position));
+            notifyStreams(incarnations::contains);
         }
         if (sendsFingerprints()) {
             if (state.nextInLine(group)
@@ -359,71 +359,71 @@ final class Node extends Actor implements EventSink {
                 throw new Violation("next in line: the cache of " + nodeId + " is out of date");
             }
             state.fingerprintsAfter(group, incarnations, slot()).forEach((incarnation, fingerprint) -> {
-                if (incarnations.contains(incarnation) || simulation.parts.tellsNextInLine()) {
-                    heartbeats.monitor.changed(incarnation, fingerprint, clockNow());
+                if (incarnations.contains(incarnation) || simulation.parts.notifiesNextInLine()) {
+                    heartbeats.monitor.updateFingerprint(incarnation, fingerprint, clockNow());
                 }
             });
         }
     }
 
     @Override
-    public void shardsChanged(GroupKey group, Set<Long> incarnations) {
+    public void onShardsChanged(GroupKey group, Set<Long> incarnations) {
         simulation.agents().stream()
                 .filter(agent -> incarnations.contains(agent.heartbeat.incarnation()))
-                .forEach(agent -> agent.calls.listChanged(this));
-        if (leading != null) {
-            leading.shardsChanged(group);
+                .forEach(agent -> agent.calls.onListChanged(this));
+        if (leaderRole != null) {
+            leaderRole.onShardsChanged(group);
         }
     }
 
     @Override
-    public void recovered() {
+    public void onRecovered() {
         reconcile();
     }
 
     @Override
-    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+    public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
         if (member.assignmentEpoch() > 1) {
             simulation.takeoverNanos = world.now();
         }
         int slot = slot();
         if (member.seatsAt(slot) > 0) {
-            world.tell(() -> nodeId + " monitors " + NodeHeartbeats.describe(member) + " " + member.seats());
-            heartbeats.assigned(withFingerprint(MonitoredMember.by(
+            world.trace(() -> nodeId + " monitors " + NodeHeartbeats.describe(member) + " " + member.seats());
+            heartbeats.onAssigned(withFingerprint(MonitoredMember.forSlot(
                     slot, group, member, simulation.parts.policyOfAssignment(policy, state.policy(group)), 0)));
         } else {
-            heartbeats.monitor.gone(member.incarnation());
+            heartbeats.monitor.stopMonitoring(member.incarnation());
         }
     }
 
     @Override
-    public void gone(GroupKey group, Member member) {
-        concern(incarnation -> incarnation == member.incarnation());
-        heartbeats.monitor.changed(member.incarnation(), OwnState.REMOVED, clockNow());
-        heartbeats.monitor.gone(member.incarnation());
+    public void onRemoved(GroupKey group, Member member) {
+        notifyStreams(incarnation -> incarnation == member.incarnation());
+        heartbeats.monitor.updateFingerprint(member.incarnation(), OwnState.REMOVED, clockNow());
+        heartbeats.monitor.stopMonitoring(member.incarnation());
     }
 
     @Override
-    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
-        simulation.checks.revoked(this, member, simulation.log.entry(appliedTo));
-        heartbeats.monitor.revoked(member, clockNow());
+    public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
+        simulation.checks.onRevoked(this, member, simulation.log.entry(appliedTo));
+        heartbeats.monitor.onRevoked(member, clockNow());
     }
 
     @Override
-    public void policyChanged(GroupKey group, GroupPolicy policy) {
-        heartbeats.monitor.policyChanged(group, policy, clockNow());
+    public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
+        heartbeats.monitor.onPolicyChanged(group, policy, clockNow());
     }
 
     @Override
-    public void nodeChanged(NodeRecord node) {
-        world.tell(() -> nodeId + " applies: " + node.nodeId() + (node.live() ? " live" : " down"));
-        others();
+    public void onNodeChanged(NodeRecord node) {
+        world.trace(() -> nodeId + " applies: " + node.nodeId() + (node.live() ? " live" : " down"));
+        updateLiveNodes();
     }
 
     @Override
-    public void ticked(String ofNode, long nonce) {
+    public void onBeatApplied(String ofNode, long nonce) {
         if (ofNode.equals(nodeId)) {
-            heartbeats.monitor.ticked(nonce);
+            heartbeats.monitor.onBeatApplied(nonce);
         }
     }
 
@@ -437,18 +437,18 @@ final class Node extends Actor implements EventSink {
             return;
         }
         if (servesClients()) {
-            restoreWait.end(state, clockNow()).ifPresent(end -> simulation.raft.propose(this, end));
+            restoreWait.endCommand(state, clockNow()).ifPresent(end -> simulation.raft.propose(this, end));
         }
         long nonce = simulation.parts.nonce(world.random, beats++);
-        heartbeats.monitor.beat(nonce, clockNow());
+        heartbeats.monitor.onBeatSent(nonce, clockNow());
         Command.Beat beat = new Command.Beat(nodeId, bootId, nonce, appliedTo);
-        Map<GroupKey, Integer> missing = heartbeats.monitor.missing();
-        simulation.toLeader(this, leader -> leader.heard(beat, missing));
+        Map<GroupKey, Integer> missing = heartbeats.monitor.missingByGroup();
+        simulation.toLeader(this, leader -> leader.onBeat(beat, missing));
     }
 
-    private void heard(Command.Beat beat, Map<GroupKey, Integer> missing) {
-        if (leading != null) {
-            leading.heard(beat, missing);
+    private void onBeat(Command.Beat beat, Map<GroupKey, Integer> missing) {
+        if (leaderRole != null) {
+            leaderRole.onBeat(beat, missing);
         }
     }
 
@@ -456,48 +456,48 @@ final class Node extends Actor implements EventSink {
 
     /** It leads, or believes so: one that was deposed finds out late. */
     void setLeads(boolean now) {
-        leading = now ? new Leading(simulation, this) : null;
+        leaderRole = now ? new RaftLeaderRole(simulation, this) : null;
     }
 
     boolean leads() {
-        return leading != null;
+        return leaderRole != null;
     }
 
     private void lead() {
         world.timer(this, world.now() + 50 * World.MILLI, this::lead);
         if (canFetch() && appliedTo == simulation.log.size() - 1) {
-            returns.see(state.nodes(), clockNow());
+            flapHistory.observe(state.nodes(), clockNow());
         }
-        if (leading != null) {
-            leading.turn();
+        if (leaderRole != null) {
+            leaderRole.tick();
         }
     }
 
-    void suspected(Command.Target target) {
-        if (leading != null) {
-            leading.suspected(target);
+    void onSuspicion(Command.Removal target) {
+        if (leaderRole != null) {
+            leaderRole.onSuspicion(target);
         }
     }
 
     void countVotes() {
-        if (leading != null) {
-            leading.countVotes();
+        if (leaderRole != null) {
+            leaderRole.countVotes();
         }
     }
 
-    void voted(PeerMessage.SeatReport report) {
-        if (leading != null) {
-            leading.voted(report);
+    void onSeatReport(PeerMessage.SeatReport report) {
+        if (leaderRole != null) {
+            leaderRole.onSeatReport(report);
         }
     }
 
     /** The kubelet's word: the process of this incarnation has ended, nothing needs to be waited for. */
-    void hearsOfTheEnd(GroupKey group, String memberId, long incarnation) {
+    void onContainerEnded(GroupKey group, String memberId, long incarnation) {
         state.member(group, memberId)
                 .filter(member -> member.incarnation() == incarnation)
                 .ifPresent(member -> simulation.raft.propose(
                         this,
-                        new Command.Remove(List.of(new Command.Target(
+                        new Command.Remove(List.of(new Command.Removal(
                                 group,
                                 memberId,
                                 incarnation,

@@ -4,10 +4,10 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ViewChange;
-import io.groupmembership.membership.availability.HeirCheck;
-import io.groupmembership.membership.availability.Prober;
-import io.groupmembership.membership.availability.ReportedMembers;
-import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.availability.AvailabilityProber;
+import io.groupmembership.membership.availability.FailoverCoordinator;
+import io.groupmembership.membership.availability.TransfereeCheck;
+import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.heartbeat.Availability;
 import java.util.ArrayList;
@@ -16,20 +16,20 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** What stands for a node's own probes and for the thread of its {@link Succession}, in one life of the process. */
-final class NodeAvailability implements Succession.Log {
+/** What stands for a node's own probes and for the thread of its {@link FailoverCoordinator}, in one life of the process. */
+final class NodeAvailability implements FailoverCoordinator.Log {
 
     private static final long HANDOVER_TIMEOUT_NANOS = 8_000 * World.MILLI;
 
-    final ReportedMembers reported = new ReportedMembers();
-    final Succession succession;
+    final UnavailableMembers reported = new UnavailableMembers();
+    final FailoverCoordinator succession;
     private final Simulation simulation;
     private final Node node;
 
     NodeAvailability(Simulation simulation, Node node) {
         this.simulation = simulation;
         this.node = node;
-        succession = simulation.parts.succession(this, prober(() -> {}));
+        succession = simulation.parts.failoverCoordinator(this, prober(() -> {}));
     }
 
     /** The schedules of the other plans were found with nodes of 0.3.0, which take every member for available. */
@@ -37,8 +37,8 @@ final class NodeAvailability implements Succession.Log {
         return simulation.plan.hasAllFeatures() && simulation.releases == Simulation.Releases.CURRENT;
     }
 
-    Prober prober(Runnable afterAnswer) {
-        return simulation.parts.prober(new Prober() {
+    AvailabilityProber prober(Runnable afterAnswer) {
+        return simulation.parts.prober(new AvailabilityProber() {
             @Override
             public void probe(GroupKey group, Member member, Consumer<Availability> answer) {
                 if (isCurrent()) {
@@ -59,8 +59,8 @@ final class NodeAvailability implements Succession.Log {
         });
     }
 
-    HeirCheck heirCheck(GroupKey group, Runnable afterAnswer) {
-        return new HeirCheck(group, prober(afterAnswer), () -> node.state.policy(group));
+    TransfereeCheck transfereeCheck(GroupKey group, Runnable afterAnswer) {
+        return new TransfereeCheck(group, prober(afterAnswer), () -> node.state.policy(group));
     }
 
     /** Serves an agent's request, but first checks the next in line if it hands the lead over. */
@@ -75,7 +75,7 @@ final class NodeAvailability implements Succession.Log {
     }
 
     private void beforeHandover(GroupKey group, OptionalLong incarnation, Runnable serve) {
-        if (!isCurrent() || !Succession.precedesHandover(node.state, group, incarnation.orElse(0))) {
+        if (!isCurrent() || !FailoverCoordinator.needsHandoverCheck(node.state, group, incarnation.orElse(0))) {
             serve.run();
             return;
         }
@@ -86,12 +86,12 @@ final class NodeAvailability implements Succession.Log {
             }
         };
         simulation.world.timer(node, simulation.world.now() + HANDOVER_TIMEOUT_NANOS, once);
-        succession.beforeHandover(group, !simulation.conditions.apiServerIsDown, once);
+        succession.beforeHandover(group, !simulation.groundTruth.apiServerIsDown, once);
     }
 
-    void viewChanged(ViewChange change) {
+    void onViewChanged(ViewChange change) {
         if (node.leads() && isCurrent() && simulation.parts.renewsTokensOfPassedOver()) {
-            Succession.newTokens(change).forEach(command -> simulation.raft.propose(node, command));
+            FailoverCoordinator.newTokenCommands(change).forEach(command -> simulation.raft.propose(node, command));
         }
     }
 
@@ -102,7 +102,7 @@ final class NodeAvailability implements Succession.Log {
 
     @Override
     public void propose(Command command, Runnable done) {
-        simulation.world.tell(() -> node.name() + " proposes " + command);
+        simulation.world.trace(() -> node.name() + " proposes " + command);
         simulation.raft.propose(node, command, _ -> simulation.world.timer(node, simulation.world.now(), done));
     }
 }

@@ -16,20 +16,20 @@ final class NodeFaults extends Faults {
         if (chance(0.5) && node.alive) {
             node.save();
         }
-        crash(node, false, mostly(50 * World.MILLI, 10 * World.SECOND));
+        crash(node, false, skewedBetween(50 * World.MILLI, 10 * World.SECOND));
     }
 
     void wipe() {
         Node node = anyNode();
         boolean others = simulation.nodes().stream().anyMatch(other -> other != node && other.alive);
         if (others) {
-            crash(node, true, mostly(50 * World.MILLI, 10 * World.SECOND));
+            crash(node, true, skewedBetween(50 * World.MILLI, 10 * World.SECOND));
         }
     }
 
     private void crash(Node node, boolean losesDisk, long nanos) {
         if (node.alive && !simulation.hasFaultsEnough()) {
-            world.tell(() -> node.name() + " crashes for " + nanos / World.MILLI + " ms"
+            world.trace(() -> node.name() + " crashes for " + nanos / World.MILLI + " ms"
                     + (losesDisk ? " and loses its disk" : ""));
             node.crash(losesDisk);
             world.after(nanos, () -> {
@@ -48,11 +48,11 @@ final class NodeFaults extends Faults {
     }
 
     void pause() {
-        pause(anyNode(), false, mostly(200 * World.MILLI, 15 * World.SECOND));
+        pause(anyNode(), false, skewedBetween(200 * World.MILLI, 15 * World.SECOND));
     }
 
     void suspend() {
-        pause(anyNode(), true, mostly(200 * World.MILLI, 15 * World.SECOND));
+        pause(anyNode(), true, skewedBetween(200 * World.MILLI, 15 * World.SECOND));
     }
 
     /** It is late round after round, and never for long. */
@@ -68,9 +68,9 @@ final class NodeFaults extends Faults {
     }
 
     /** Datagrams between a node and some of the members, or all of them, get nowhere. */
-    void deafen() {
+    void dropDatagrams() {
         Node node = anyNode();
-        long nanos = mostly(500 * World.MILLI, 20 * World.SECOND);
+        long nanos = skewedBetween(500 * World.MILLI, 20 * World.SECOND);
         boolean towards = chance(0.6);
         boolean back = !towards || chance(0.5);
         for (Client client : some(any -> true, chance(0.3) ? 1 : 0.4)) {
@@ -84,11 +84,11 @@ final class NodeFaults extends Faults {
     }
 
     void cutNodes() {
-        cutFor(anyNode(), anyNode(), mostly(World.SECOND, 15 * World.SECOND));
+        cutFor(anyNode(), anyNode(), skewedBetween(World.SECOND, 15 * World.SECOND));
     }
 
     void isolate() {
-        isolate(anyNode(), mostly(World.SECOND, 15 * World.SECOND));
+        isolate(anyNode(), skewedBetween(World.SECOND, 15 * World.SECOND));
     }
 
     private void isolate(Node one, long nanos) {
@@ -154,27 +154,30 @@ final class NodeFaults extends Faults {
     }
 
     void lag() {
-        lag(anyNode(), mostly(10 * World.MILLI, 9 * World.SECOND), mostly(World.SECOND, 20 * World.SECOND));
+        lag(
+                anyNode(),
+                skewedBetween(10 * World.MILLI, 9 * World.SECOND),
+                skewedBetween(World.SECOND, 20 * World.SECOND));
     }
 
     private void lag(Node node, long lagNanos, long nanos) {
-        world.tell(() -> node.name() + " lags " + lagNanos / World.MILLI + " ms");
+        world.trace(() -> node.name() + " lags " + lagNanos / World.MILLI + " ms");
         node.lagNanos = lagNanos;
         world.after(nanos, () -> node.lagNanos = World.MILLI);
     }
 
     void slowLog() {
-        simulation.raft.commitNanos = mostly(World.MILLI, 2 * World.SECOND);
-        world.after(mostly(World.SECOND, 20 * World.SECOND), () -> simulation.raft.commitNanos = World.MILLI);
+        simulation.raft.commitNanos = skewedBetween(World.MILLI, 2 * World.SECOND);
+        world.after(skewedBetween(World.SECOND, 20 * World.SECOND), () -> simulation.raft.commitNanos = World.MILLI);
     }
 
     void reconfigure() {
         Node node = anyNode();
         if (simulation.log.configured().size() > 2
                 && simulation.log.configured().remove(node.place)) {
-            world.tell(() -> node.name() + " is out of the configuration");
+            world.trace(() -> node.name() + " is out of the configuration");
             world.after(
-                    mostly(World.SECOND, 25 * World.SECOND),
+                    skewedBetween(World.SECOND, 25 * World.SECOND),
                     () -> simulation.log.configured().add(node.place));
         }
     }
@@ -188,7 +191,8 @@ final class NodeFaults extends Faults {
         simulation.whenSuspected.add(node -> {
             if (chance(0.3)) {
                 world.after(
-                        between(0, 50 * World.MILLI), () -> crash(node, false, mostly(50 * World.MILLI, World.SECOND)));
+                        between(0, 50 * World.MILLI),
+                        () -> crash(node, false, skewedBetween(50 * World.MILLI, World.SECOND)));
             }
         });
     }
@@ -198,7 +202,7 @@ final class NodeFaults extends Faults {
         simulation.whenSuspected.add(node -> {
             if (chance(0.3) && simulation.log.leader >= 0) {
                 Node leader = simulation.nodes().get(simulation.log.leader);
-                long nanos = mostly(World.SECOND, 12 * World.SECOND);
+                long nanos = skewedBetween(World.SECOND, 12 * World.SECOND);
                 world.after(between(0, 2 * World.SECOND), () -> {
                     switch (oneOf(4)) {
                         case 0 -> pause(leader, false, nanos);

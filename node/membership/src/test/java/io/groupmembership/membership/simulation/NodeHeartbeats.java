@@ -5,8 +5,8 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.availability.ReportedMembers;
-import io.groupmembership.membership.detection.ChangeNotice;
+import io.groupmembership.membership.availability.UnavailableMembers;
+import io.groupmembership.membership.detection.ChangeNotification;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
@@ -63,8 +63,8 @@ final class NodeHeartbeats implements MonitorActions {
 
     // ---- what the state says
 
-    void assigned(MonitoredMember member) {
-        monitor.assigned(member, node.clockNow());
+    void onAssigned(MonitoredMember member) {
+        monitor.onAssigned(member, node.clockNow());
     }
 
     void reconcile(Collection<MonitoredMember> members) {
@@ -74,28 +74,28 @@ final class NodeHeartbeats implements MonitorActions {
     // ---- timers
 
     @Override
-    public MemberMonitor begin(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+    public MemberMonitor createMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
         return new Watch(member, lease, nowNanos, firstNanos);
     }
 
     @Override
-    public void ended(MemberMonitor watch) {
-        ((Watch) watch).hasEnded = true;
+    public void onEnded(MemberMonitor memberMonitor) {
+        ((Watch) memberMonitor).hasEnded = true;
     }
 
     @Override
-    public void sooner(MemberMonitor watch) {
-        Watch timed = (Watch) watch;
+    public void reschedule(MemberMonitor memberMonitor) {
+        Watch timed = (Watch) memberMonitor;
         long token = world.events();
         timed.timer = token;
-        world.timer(node, node.clock.trueTimeOf(watch.dueNanos()) + lateNanos, () -> turn(timed, token));
+        world.timer(node, node.clock.trueTimeOf(memberMonitor.dueNanos()) + lateNanos, () -> tick(timed, token));
     }
 
-    private void turn(Watch watch, long token) {
+    private void tick(Watch watch, long token) {
         if (watch.timer == token && !watch.hasEnded) {
-            monitor.turn(watch, node.clockNow(), node.hasUnread());
+            monitor.tick(watch, node.clockNow(), node.hasUnread());
             if (watch.timer == token) {
-                sooner(watch);
+                reschedule(watch);
             }
         }
     }
@@ -103,34 +103,35 @@ final class NodeHeartbeats implements MonitorActions {
     // ---- pings, acks, confirmations
 
     @Override
-    public void ping(MemberMonitor watch, long sequence) {
-        Watch pinged = (Watch) watch;
-        long repeatNanos = watch.partNanos();
-        Client.News news = node.newsFor(watch);
-        simulation.toMember(node, pinged.client, member -> member.pinged(pinged.address, sequence, repeatNanos, news));
+    public void ping(MemberMonitor memberMonitor, long sequence) {
+        Watch pinged = (Watch) memberMonitor;
+        long repeatNanos = memberMonitor.pingSpacingNanos();
+        Client.StateHint news = node.stateHintFor(memberMonitor);
+        simulation.toMember(node, pinged.client, member -> member.onPing(pinged.address, sequence, repeatNanos, news));
     }
 
     @Override
-    public void announce(MemberMonitor watch, ChangeNotice notice) {
-        sendAt(world.now(), watch, notice, simulation.parts.noticePings());
+    public void notifyChange(MemberMonitor memberMonitor, ChangeNotification notice) {
+        sendAt(world.now(), memberMonitor, notice, simulation.parts.noticePings());
     }
 
-    private void sendAt(long trueNanos, MemberMonitor watch, ChangeNotice notice, int pingsLeft) {
+    private void sendAt(long trueNanos, MemberMonitor memberMonitor, ChangeNotification notice, int pingsLeft) {
         if (pingsLeft > 0) {
             world.timer(
                     node,
                     trueNanos + lateNanos,
-                    () -> notice.send(node.clockNow(), sequence -> ping(watch, sequence))
-                            .ifPresent(next -> sendAt(node.clock.trueTimeOf(next), watch, notice, pingsLeft - 1)));
+                    () -> notice.send(node.clockNow(), sequence -> ping(memberMonitor, sequence))
+                            .ifPresent(
+                                    next -> sendAt(node.clock.trueTimeOf(next), memberMonitor, notice, pingsLeft - 1)));
         }
     }
 
-    void acked(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos, Availability said) {
+    void onAck(Client.Address to, long ackSequence, long pingSequence, long ackSentNanos, Availability reported) {
         if (monitor.find(to.incarnation(), to.seat()) instanceof Watch watch) {
-            monitor.heard(watch, said, to.epoch(), ackSequence, node.clockNow());
+            monitor.onAvailability(watch, reported, to.epoch(), ackSequence, node.clockNow());
             long answered = simulation.parts.timesAcks() ? pingSequence : 0;
-            long leaseNanos = monitor.acked(watch, to.epoch(), ackSequence, answered, node.clockNow());
-            if (leaseNanos != NodeMonitor.STRAY) {
+            long leaseNanos = monitor.onAck(watch, to.epoch(), ackSequence, answered, node.clockNow());
+            if (leaseNanos != NodeMonitor.IGNORED) {
                 watch.ackSentNanos = ackSentNanos;
             }
             if (leaseNanos > 0) {
@@ -140,37 +141,38 @@ final class NodeHeartbeats implements MonitorActions {
     }
 
     /** Says of the newest ack that it is confirmed with this lease, whatever was said before. */
-    void confirmAgain(MemberMonitor watch, long leaseNanos) {
-        if (watch instanceof Watch acked && acked.ackSentNanos != 0) {
+    void confirmAgain(MemberMonitor memberMonitor, long leaseNanos) {
+        if (memberMonitor instanceof Watch acked && acked.ackSentNanos != 0) {
             confirm(acked, acked.ackSentNanos, leaseNanos);
         }
     }
 
     private void confirm(Watch watch, long ackSentNanos, long leaseNanos) {
         long sequence = watch.nextSequence();
-        Client.News news = node.newsFor(watch);
+        Client.StateHint news = node.stateHintFor(watch);
         simulation.toMember(
                 node,
                 watch.client,
-                member -> member.confirmed(watch.address, sequence, ackSentNanos, leaseNanos, news));
+                member -> member.onConfirmation(watch.address, sequence, ackSentNanos, leaseNanos, news));
     }
 
     // ---- what is said of members
 
     @Override
-    public void suspect(MemberMonitor watch, LeaveReason reason) {
+    public void suspect(MemberMonitor memberMonitor, LeaveReason reason) {
         simulation.whenSuspected.forEach(listener -> listener.accept(node));
-        Member member = watch.member().member();
-        world.tell(() -> node.name() + " suspects " + describe(member) + " " + reason);
-        Command.Target target = NodeMonitor.target(watch, monitor.evidence(watch, node.clockNow(), Map.of()));
-        simulation.toLeader(node, leader -> leader.suspected(target));
+        Member member = memberMonitor.member().member();
+        world.trace(() -> node.name() + " suspects " + describe(member) + " " + reason);
+        Command.Removal target =
+                NodeMonitor.removal(memberMonitor, monitor.evidence(memberMonitor, node.clockNow(), Map.of()));
+        simulation.toLeader(node, leader -> leader.onSuspicion(target));
     }
 
     @Override
-    public void report(MemberMonitor watch, SeatState state) {
-        if (((Watch) watch).reported.add(state)) {
-            world.tell(() -> node.name() + " reports seat " + watch.seat() + " of "
-                    + describe(watch.member().member()) + " " + state);
+    public void report(MemberMonitor memberMonitor, SeatState state) {
+        if (((Watch) memberMonitor).reported.add(state)) {
+            world.trace(() -> node.name() + " reports seat " + memberMonitor.seat() + " of "
+                    + describe(memberMonitor.member().member()) + " " + state);
         } else if (!simulation.parts.repeatsSeatReports()) {
             return;
         }
@@ -178,25 +180,25 @@ final class NodeHeartbeats implements MonitorActions {
             simulation.whenSuspected.forEach(listener -> listener.accept(node));
         }
         Evidence evidence =
-                state == SeatState.MISSING ? Evidence.NONE : monitor.evidence(watch, node.clockNow(), Map.of());
-        SeatReport report = new SeatReport(watch.seat(), state, NodeMonitor.target(watch, evidence));
-        simulation.toLeader(node, leader -> leader.voted(report));
+                state == SeatState.MISSING ? Evidence.NONE : monitor.evidence(memberMonitor, node.clockNow(), Map.of());
+        SeatReport report = new SeatReport(memberMonitor.seat(), state, NodeMonitor.removal(memberMonitor, evidence));
+        simulation.toLeader(node, leader -> leader.onSeatReport(report));
     }
 
     @Override
-    public void assign(MemberMonitor watch, String to) {
-        Member member = watch.member().member();
-        world.tell(() -> node.name() + " wants " + describe(member) + " given to " + to);
-        if (watch.isOneOfThree()) {
-            if (simulation.parts.movesSeats() && node.state.level().includes(FormatLevel.SEAT_MOVES)) {
-                simulation.raft.propose(node, new Command.MoveSeats(List.of(NodeMonitor.seatMove(watch, to))));
+    public void assign(MemberMonitor memberMonitor, String to) {
+        Member member = memberMonitor.member().member();
+        world.trace(() -> node.name() + " wants " + describe(member) + " given to " + to);
+        if (memberMonitor.isOneOfThree()) {
+            if (simulation.parts.movesSeats() && node.state.level().includes(FormatLevel.LEVEL_8)) {
+                simulation.raft.propose(node, new Command.MoveSeats(List.of(NodeMonitor.seatMove(memberMonitor, to))));
             }
             return;
         }
         simulation.raft.propose(
                 node,
                 new Command.Assign(List.of(new Command.Assignment(
-                        watch.member().group(),
+                        memberMonitor.member().group(),
                         member.memberId(),
                         member.incarnation(),
                         member.assignmentEpoch(),
@@ -211,12 +213,12 @@ final class NodeHeartbeats implements MonitorActions {
     // ---- probes for others
 
     @Override
-    public void askPeers(MemberMonitor watch) {
+    public void requestPeerProbes(MemberMonitor memberMonitor) {
         if (node.availability.isCurrent()) {
-            ask(watch);
-            node.availability.succession.silent(List.of(NodeMonitor.question(watch)));
-        } else if (!watch.isOneOfThree() || couldMoveSeat(watch.member())) {
-            ask(watch);
+            requestProbes(memberMonitor);
+            node.availability.succession.onSilent(List.of(NodeMonitor.probeRequest(memberMonitor)));
+        } else if (!memberMonitor.isOneOfThree() || couldMoveSeat(memberMonitor.member())) {
+            requestProbes(memberMonitor);
         }
     }
 
@@ -229,31 +231,34 @@ final class NodeHeartbeats implements MonitorActions {
     }
 
     @Override
-    public void disconnected(MemberMonitor watch, Availability said) {
-        world.tell(() -> node.name() + " hears that " + describe(watch.member().member()) + " is " + said);
+    public void onDisconnected(MemberMonitor memberMonitor, Availability reported) {
+        world.trace(() ->
+                node.name() + " hears that " + describe(memberMonitor.member().member()) + " is " + reported);
         node.availability
                 .succession
-                .disconnected(
-                        Map.of(NodeMonitor.question(watch), said),
-                        incarnation -> monitor.replaceable(incarnation, node.clockNow()))
-                .forEach(_ -> ask(watch));
+                .onDisconnected(
+                        Map.of(NodeMonitor.probeRequest(memberMonitor), reported),
+                        incarnation -> monitor.markReplaceable(incarnation, node.clockNow()))
+                .forEach(_ -> requestProbes(memberMonitor));
     }
 
-    private void ask(MemberMonitor watch) {
-        Member member = watch.member().member();
-        long intervalNanos = watch.intervalNanos();
-        PeerMessage.Questions questions = new PeerMessage.Questions(node.nodeId, List.of(NodeMonitor.question(watch)));
-        node.availability.reported.asked(questions, node.state, node.clockNow());
+    private void requestProbes(MemberMonitor memberMonitor) {
+        Member member = memberMonitor.member().member();
+        long intervalNanos = memberMonitor.intervalNanos();
+        PeerMessage.ProbeRequests questions =
+                new PeerMessage.ProbeRequests(node.nodeId, List.of(NodeMonitor.probeRequest(memberMonitor)));
+        node.availability.reported.onProbeRequests(questions, node.state, node.clockNow());
         simulation.toOthers(node, peer -> {
-            peer.availability.reported.asked(questions, peer.state, peer.clockNow());
-            Member latest =
-                    peer.state.member(watch.member().group(), member.memberId()).orElse(member);
-            if (!peer.availability.isCurrent() || ReportedMembers.seatsOf(peer.nodeId, latest, peer.state) == 0) {
+            peer.availability.reported.onProbeRequests(questions, peer.state, peer.clockNow());
+            Member latest = peer.state
+                    .member(memberMonitor.member().group(), member.memberId())
+                    .orElse(member);
+            if (!peer.availability.isCurrent() || UnavailableMembers.seatsOf(peer.nodeId, latest, peer.state) == 0) {
                 peer.heartbeats.probe(
                         member,
                         intervalNanos,
                         false,
-                        answer -> peer.heartbeats.tell(node, member, answer != Availability.SILENT));
+                        answer -> peer.heartbeats.sendProbeResult(node, member, answer != Availability.SILENT));
             }
         });
     }
@@ -265,16 +270,16 @@ final class NodeHeartbeats implements MonitorActions {
     private void probe(Member member, PeerProbe probe, boolean offersWork, Consumer<Availability> answer) {
         Runnable scheduleTurn = () -> world.timer(
                 node, node.clock.trueTimeOf(probe.dueNanos()), () -> probe(member, probe, offersWork, answer));
-        switch (probe.turn(node.clockNow())) {
+        switch (probe.tick(node.clockNow())) {
             case PING -> {
                 simulation.toMember(
                         node,
                         simulation.clientOf(member),
-                        it -> it.probed(node, member.incarnation(), offersWork, said -> {
-                            if (offersWork && probe.retryAfter(said, node.clockNow())) {
+                        it -> it.onProbe(node, member.incarnation(), offersWork, reported -> {
+                            if (offersWork && probe.restartIfConnecting(reported, node.clockNow())) {
                                 scheduleTurn.run();
-                            } else if (probe.answered()) {
-                                answer.accept(said);
+                            } else if (probe.onAnswer()) {
+                                answer.accept(reported);
                             }
                         }));
                 scheduleTurn.run();
@@ -284,11 +289,11 @@ final class NodeHeartbeats implements MonitorActions {
         }
     }
 
-    private void tell(Node asker, Member member, boolean reached) {
+    private void sendProbeResult(Node asker, Member member, boolean reached) {
         simulation.toNode(
                 node,
                 asker,
-                () -> asker.heartbeats.monitor.probed(
+                () -> asker.heartbeats.monitor.onProbeResult(
                         member.incarnation(), member.assignmentEpoch(), node.nodeId, reached, asker.clockNow()));
     }
 }

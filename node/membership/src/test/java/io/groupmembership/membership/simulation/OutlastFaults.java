@@ -38,11 +38,11 @@ final class OutlastFaults extends Faults {
     /** Its machine lives on, and may start it again. */
     void killAgent() {
         anAgent(agent -> {
-            world.tell(() -> agent.name() + " is killed");
+            world.trace(() -> agent.name() + " is killed");
             agent.die();
             long number = between(0, Long.MAX_VALUE);
             later(
-                    mostly(World.MILLI, 8 * World.SECOND),
+                    skewedBetween(World.MILLI, 8 * World.SECOND),
                     () -> simulation.addClient(number, agent.group, agent.memberId));
         });
     }
@@ -54,7 +54,9 @@ final class OutlastFaults extends Faults {
     void keepDrained() {
         anAgent(agent -> {
             admin(amend(agent, new Amendment.KeepsDrain(), new Amendment.Drained(true)));
-            later(mostly(2 * World.SECOND, 30 * World.SECOND), () -> admin(amend(agent, new Amendment.Drained(false))));
+            later(
+                    skewedBetween(2 * World.SECOND, 30 * World.SECOND),
+                    () -> admin(amend(agent, new Amendment.Drained(false))));
         });
     }
 
@@ -64,11 +66,11 @@ final class OutlastFaults extends Faults {
 
     /** Shorter or longer than the lease. */
     void killAllNodes() {
-        killAllNodes(mostly(World.SECOND, 35 * World.SECOND));
+        killAllNodes(skewedBetween(World.SECOND, 35 * World.SECOND));
     }
 
     private void killAllNodes(long nanos) {
-        world.tell(() -> "all nodes are down for " + nanos / World.MILLI + " ms");
+        world.trace(() -> "all nodes are down for " + nanos / World.MILLI + " ms");
         for (Node node : simulation.nodes()) {
             if (node.alive) {
                 node.crash(false);
@@ -126,7 +128,7 @@ final class OutlastFaults extends Faults {
     }
 
     private void expectEnd(String what, Member member, long nanos, Predicate<Member> isUnchanged) {
-        world.tell(() -> "as a trial: the " + what + " of " + member.memberId());
+        world.trace(() -> "as a trial: the " + what + " of " + member.memberId());
         world.after(nanos, () -> {
             if (simulation
                     .mostRecent()

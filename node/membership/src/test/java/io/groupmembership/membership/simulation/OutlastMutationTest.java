@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OutlastMutationTest {
     private static final int SEEDS = 500;
 
-    private static LeadMutation of(Outliver.Mistake mistake, String property) {
+    private static LeadMutation of(SupervisorModel.Mistake mistake, String property) {
         return new LeadMutation(mistake.name(), property, new Parts() {
             @Override
-            Outliver.Mistake outliverMistake() {
+            SupervisorModel.Mistake supervisorMistake() {
                 return mistake;
             }
         });
@@ -37,13 +37,13 @@ class OutlastMutationTest {
 
     static List<LeadMutation> mutations() {
         return List.of(
-                of(Outliver.Mistake.IGNORES_RUNS, "accuracy"),
-                of(Outliver.Mistake.IGNORES_STOP_COMMAND, "accuracy"),
-                of(Outliver.Mistake.IGNORES_PROMISES, "accuracy"),
-                of(Outliver.Mistake.RECORDS_AFTERWARDS, "accuracy"),
-                of(Outliver.Mistake.SPEAKS_FOR_A_FROZEN_AGENT, "accuracy"),
-                of(Outliver.Mistake.GOES_BY_THE_NAME, "accuracy"),
-                of(Outliver.Mistake.STAYS_SILENT, "slow"),
+                of(SupervisorModel.Mistake.IGNORES_RUNS, "accuracy"),
+                of(SupervisorModel.Mistake.IGNORES_STOP_COMMAND, "accuracy"),
+                of(SupervisorModel.Mistake.IGNORES_PROMISES, "accuracy"),
+                of(SupervisorModel.Mistake.RECORDS_AFTERWARDS, "accuracy"),
+                of(SupervisorModel.Mistake.SPEAKS_FOR_A_FROZEN_AGENT, "accuracy"),
+                of(SupervisorModel.Mistake.GOES_BY_THE_NAME, "accuracy"),
+                of(SupervisorModel.Mistake.STAYS_SILENT, "slow"),
                 of("promises have no cap", "slow", () -> new OwnLease() {
                     @Override
                     protected long lengthNanos(long stopNanos) {
@@ -64,7 +64,7 @@ class OutlastMutationTest {
                 }),
                 new LeadMutation("the goodbye does not wait for the lease", "accuracy", new Parts() {
                     @Override
-                    LateGoodbyes lateGoodbyes(AgentState agent) {
+                    LateGoodbyes leaseRelease(AgentState agent) {
                         return new LateGoodbyes(agent) {
                             @Override
                             protected Promised afterLease() {

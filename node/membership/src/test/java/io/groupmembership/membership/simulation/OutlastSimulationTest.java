@@ -11,7 +11,7 @@ class OutlastSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("outlast", Plan::ofOutlast, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("outlast", Plan::ofOutlast, 0, QUICK_SEEDS))
                 .isGreaterThan(4L * QUICK_SEEDS);
     }
 }

@@ -1,20 +1,20 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.availability.HeirCheck;
-import io.groupmembership.membership.availability.Prober;
-import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.availability.AvailabilityProber;
+import io.groupmembership.membership.availability.FailoverCoordinator;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.membership.detection.NodeFlapHistory;
 import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeMonitor;
-import io.groupmembership.membership.detection.NodeReturns;
-import io.groupmembership.membership.detection.SeatVotes;
+import io.groupmembership.membership.detection.SeatVoteCounter;
 import io.groupmembership.membership.lead.LeadPlanner;
+import io.groupmembership.membership.lead.LegacyHandovers;
 import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.membership.state.OldAgents;
-import io.groupmembership.membership.state.RestoreWait;
+import io.groupmembership.membership.state.RestoreLeaseWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.heartbeat.Availability;
@@ -62,8 +62,8 @@ class Parts implements SimulatedState.Mutation {
         return false;
     }
 
-    SeatVotes seatVotes(long nowNanos) {
-        return new SeatVotes(nowNanos);
+    SeatVoteCounter seatVotes(long nowNanos) {
+        return new SeatVoteCounter(nowNanos);
     }
 
     boolean repeatsSeatReports() {
@@ -71,8 +71,8 @@ class Parts implements SimulatedState.Mutation {
     }
 
     /** @param clock of the node */
-    NodeMonitor.Leases leases(LongSupplier clock) {
-        return NodeMonitor.Leases.USUAL;
+    NodeMonitor.LeaseFactory leases(LongSupplier clock) {
+        return NodeMonitor.LeaseFactory.DEFAULT;
     }
 
     NodeMonitor nodeMonitor(
@@ -84,7 +84,7 @@ class Parts implements SimulatedState.Mutation {
         return new NodeMonitor(nodeId, timing, leases(clock), actions, phase);
     }
 
-    NodeLiveness nodeRoll(ClusterTiming timing, NodeReturns returns, long nowNanos) {
+    NodeLiveness nodeLiveness(ClusterTiming timing, NodeFlapHistory returns, long nowNanos) {
         return new NodeLiveness(timing, returns, nowNanos);
     }
 
@@ -117,12 +117,12 @@ class Parts implements SimulatedState.Mutation {
     }
 
     /** What the nodes find out about the availability of members. */
-    Prober prober(Prober real) {
+    AvailabilityProber prober(AvailabilityProber real) {
         return real;
     }
 
-    Succession succession(Succession.Log log, Prober prober) {
-        return new Succession(log, prober);
+    FailoverCoordinator failoverCoordinator(FailoverCoordinator.Log log, AvailabilityProber prober) {
+        return new FailoverCoordinator(log, prober);
     }
 
     /** What an agent's heartbeats say. */
@@ -134,12 +134,12 @@ class Parts implements SimulatedState.Mutation {
         return true;
     }
 
-    ShardPlanner shardPlanner(HeirCheck heirs) {
-        return new ShardPlanner(heirs);
+    ShardPlanner shardPlanner(TransfereeCheck transferees) {
+        return new ShardPlanner(transferees);
     }
 
-    LeadPlanner leadPlanner(HeirCheck heirs) {
-        return new LeadPlanner(heirs);
+    LeadPlanner leadPlanner(TransfereeCheck transferees) {
+        return new LeadPlanner(transferees);
     }
 
     AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
@@ -154,12 +154,12 @@ class Parts implements SimulatedState.Mutation {
         return new OwnLease();
     }
 
-    LateGoodbyes lateGoodbyes(AgentState agent) {
+    LateGoodbyes leaseRelease(AgentState agent) {
         return new LateGoodbyes(agent) {};
     }
 
-    Outliver.Mistake outliverMistake() {
-        return Outliver.Mistake.NONE;
+    SupervisorModel.Mistake supervisorMistake() {
+        return SupervisorModel.Mistake.NONE;
     }
 
     boolean renewsRefusedKey() {
@@ -187,7 +187,7 @@ class Parts implements SimulatedState.Mutation {
         return true;
     }
 
-    Duration idlePatience(Duration usual) {
+    Duration idleTimeout(Duration usual) {
         return usual;
     }
 
@@ -208,7 +208,7 @@ class Parts implements SimulatedState.Mutation {
         return true;
     }
 
-    boolean tellsNextInLine() {
+    boolean notifiesNextInLine() {
         return true;
     }
 
@@ -226,12 +226,12 @@ class Parts implements SimulatedState.Mutation {
         return false;
     }
 
-    boolean tellsOfConcerns() {
+    boolean notifiesOwnStateChanges() {
         return true;
     }
 
-    OldAgents oldAgents() {
-        return new OldAgents();
+    LegacyHandovers legacyHandovers() {
+        return new LegacyHandovers();
     }
 
     boolean leadsWithoutLease() {
@@ -254,8 +254,8 @@ class Parts implements SimulatedState.Mutation {
         return true;
     }
 
-    RestoreWait restoreWait(long nowNanos) {
-        return new RestoreWait(nowNanos);
+    RestoreLeaseWait restoreWait(long nowNanos) {
+        return new RestoreLeaseWait(nowNanos);
     }
 
     /** With which policy a node takes a member over. */

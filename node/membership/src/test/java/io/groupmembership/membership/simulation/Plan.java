@@ -26,7 +26,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         ONE_NODE_COMES_BACK_EMPTY,
         ONE_NODE_KEEPS_RESTARTING,
         ALL_NODES_KEEP_STALLING,
-        /** Nothing is put right, and {@link Liveness} is checked all the time. */
+        /** Nothing is put right, and {@link LivenessChecks} is checked all the time. */
         NOTHING_HEALS;
 
         /** Whether faults go on to the end, so that nobody can be expected to have a lease just then. */

@@ -5,8 +5,8 @@ import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.RunRule.Fate;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.PodRunRules.RunStatus;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.LateGoodbyes;
@@ -25,7 +25,7 @@ import java.util.OptionalLong;
  * operator that passes the kubelet's word on, or is away.
  */
 final class Pod {
-    private static final long ASKS_EVERY = 500 * World.MILLI;
+    private static final long POLL_PERIOD = 500 * World.MILLI;
 
     final GroupKey group;
     final String name;
@@ -48,7 +48,7 @@ final class Pod {
     private long endNanos;
     private int reports;
     private int reported;
-    private PodSeen seen;
+    private ObservedPod seen;
     /** The end of the grace period, while the pod is being deleted. */
     private OptionalLong deletionSeconds = OptionalLong.empty();
 
@@ -70,7 +70,7 @@ final class Pod {
         this.agent = newAgent();
         // in a plan for liveness, only the agent's applications ask
         if (!simulation.plan.checksLiveness()) {
-            world.after(ASKS_EVERY, this::ask);
+            world.after(POLL_PERIOD, this::pollLease);
         }
     }
 
@@ -93,15 +93,15 @@ final class Pod {
         return startedNanos;
     }
 
-    /** @param goodbye whether it gets the time to say one */
-    void agentEnds(boolean goodbye) {
+    /** @param sendsLeave whether it gets the time to say one */
+    void agentEnds(boolean sendsLeave) {
         if (deletionSeconds.isEmpty()) {
-            stopAgent(goodbye);
+            stopAgent(sendsLeave);
         }
     }
 
-    private void stopAgent(boolean goodbye) {
-        if (!agent.ends && goodbye) {
+    private void stopAgent(boolean sendsLeave) {
+        if (!agent.ends && sendsLeave) {
             agent.terminate();
         }
         replace(agent);
@@ -111,7 +111,7 @@ final class Pod {
     void replace(PodAgent former) {
         if (!former.ends) {
             former.ends = true;
-            world.tell(() -> "the agent of " + name + " ends alone");
+            world.trace(() -> "the agent of " + name + " ends alone");
             world.after(2 * World.SECOND, () -> {
                 former.die();
                 agent = newAgent();
@@ -127,7 +127,7 @@ final class Pod {
             runs = true;
             startedNanos = clockNow();
             incarnation = 0;
-            world.tell(() -> "run " + run + " of " + name + " begins");
+            world.trace(() -> "run " + run + " of " + name + " begins");
             if (agent.alive || !simulation.plan.checksLiveness()) {
                 agent.startApplication();
             }
@@ -148,7 +148,7 @@ final class Pod {
             runs = false;
             endedSeconds = clockNow() / World.SECOND;
             incarnation = 0;
-            world.tell(() -> "run " + run + " of " + name + " ends");
+            world.trace(() -> "run " + run + " of " + name + " ends");
             agents.forEach(Agent::endApplication);
         }
     }
@@ -163,7 +163,7 @@ final class Pod {
         if (deletionSeconds.isPresent() || agent.ends) {
             return;
         }
-        world.tell(() -> name + " is deleted");
+        world.trace(() -> name + " is deleted");
         deletionSeconds = OptionalLong.of(clockNow() / World.SECOND + graceSeconds);
         long graceNanos = graceSeconds * World.SECOND;
         long agentNanos = Math.min(hookNanos, graceNanos);
@@ -179,14 +179,14 @@ final class Pod {
     /** A user sets or removes the label. */
     void label(boolean present) {
         labelled = present;
-        world.tell(() -> name + (present ? " gets" : " loses") + " its label");
-        tellNodes();
+        world.trace(() -> name + (present ? " gets" : " loses") + " its label");
+        notifyNodes();
     }
 
     /** A process of kubectl exec asks the agent for the lease. */
     void exec() {
-        if (runs && agent.runs()) {
-            agent.tell(state -> answerTo(state, clockNow()));
+        if (runs && agent.isRunning()) {
+            agent.update(state -> answerTo(state, clockNow()));
         }
     }
 
@@ -203,10 +203,10 @@ final class Pod {
     }
 
     /** The application asks its agent for the lease, again and again. */
-    private void ask() {
-        world.after(ASKS_EVERY, this::ask);
-        if (runs && agent.runs()) {
-            agent.tell(state -> take(answerTo(state, startedNanos)));
+    private void pollLease() {
+        world.after(POLL_PERIOD, this::pollLease);
+        if (runs && agent.isRunning()) {
+            agent.update(state -> take(answerTo(state, startedNanos)));
         }
     }
 
@@ -220,16 +220,16 @@ final class Pod {
                 throw new Violation(
                         "token: run " + run + " of " + name + " has incarnation " + incarnation + " of run " + other);
             }
-            simulation.checks.touched(agent);
+            simulation.checks.checkStaysFenced(agent);
         }
     }
 
-    boolean believes(long asked) {
+    boolean believesItIsMember(long asked) {
         return runs && incarnation == asked && incarnation != 0 && endNanos - clockNow() > 0;
     }
 
     boolean hasEndedRunOf(Member member) {
-        return !(rules.fate(seen(), group.name(), member.spec()) instanceof Fate.Lives);
+        return !(rules.runStatus(observed(), group.name(), member.spec()) instanceof RunStatus.Running);
     }
 
     boolean applicationRuns() {
@@ -238,21 +238,21 @@ final class Pod {
 
     // ---- what others see of it
 
-    private PodSeen now() {
-        PodSeen.Container app = new PodSeen.Container(
+    private ObservedPod now() {
+        ObservedPod.Container app = new ObservedPod.Container(
                 "app",
                 runs ? Optional.of(id(run)) : Optional.empty(),
                 runs ? "" : "CrashLoopBackOff",
                 run - (runs ? 1 : 0) > 0
-                        ? List.of(new PodSeen.End(id(run - (runs ? 1 : 0)), "Error", 1, endedSeconds))
+                        ? List.of(new ObservedPod.Termination(id(run - (runs ? 1 : 0)), "Error", 1, endedSeconds))
                         : List.of());
-        return new PodSeen(
+        return new ObservedPod(
                 name,
                 Optional.empty(),
                 true,
                 false,
                 OptionalLong.empty(),
-                PodSeen.Restart.ALWAYS,
+                ObservedPod.RestartPolicy.ALWAYS,
                 List.of(app),
                 false,
                 0,
@@ -264,8 +264,8 @@ final class Pod {
     }
 
     /** What the API server has last been told. */
-    PodSeen seen() {
-        return new PodSeen(
+    ObservedPod observed() {
+        return new ObservedPod(
                 seen.uid(),
                 labelled ? Optional.of(group.name()) : Optional.empty(),
                 seen.injected(),
@@ -283,22 +283,22 @@ final class Pod {
     /** The kubelet reports in order, and a moment late. */
     private void report() {
         int number = ++reports;
-        PodSeen what = now();
+        ObservedPod what = now();
         world.after(world.between(World.MILLI, 1_500 * World.MILLI), () -> {
             if (number > reported) {
                 reported = number;
                 seen = what;
-                tellNodes();
+                notifyNodes();
             }
         });
     }
 
     void operatorReturns() {
         operatorAway = false;
-        tellNodes();
+        notifyNodes();
     }
 
-    private void tellNodes() {
+    private void notifyNodes() {
         if (!operatorAway) {
             Node first = simulation
                     .nodes()
@@ -307,30 +307,30 @@ final class Pod {
             Node node = first.alive || !simulation.plan.checksLiveness()
                     ? first
                     : simulation.mostRecent().orElse(first);
-            world.after(world.between(World.MILLI, 3 * World.SECOND), () -> node.take(true, () -> look(node)));
+            world.after(world.between(World.MILLI, 3 * World.SECOND), () -> node.deliver(true, () -> checkPod(node)));
         }
     }
 
-    private void look(Node node) {
+    private void checkPod(Node node) {
         node.state
                 .member(group, name)
-                .ifPresent(member -> end(node, member, rules.fate(seen(), group.name(), member.spec())));
+                .ifPresent(member -> end(node, member, rules.runStatus(observed(), group.name(), member.spec())));
     }
 
-    void end(Node node, Member member, Fate fate) {
+    void end(Node node, Member member, RunStatus fate) {
         switch (fate) {
-            case Fate.Lives _ -> {}
-            case Fate.Ended _ ->
+            case RunStatus.Running _ -> {}
+            case RunStatus.Ended _ ->
                 simulation.raft.propose(
                         node,
-                        new Command.Remove(List.of(new Command.Target(
+                        new Command.Remove(List.of(new Command.Removal(
                                 group,
                                 name,
                                 member.incarnation(),
                                 member.assignmentEpoch(),
                                 LeaveReason.CRASHED,
                                 Evidence.NONE))));
-            case Fate.Overtaken _, Fate.Unlabelled _ ->
+            case RunStatus.Superseded _, RunStatus.Unlabelled _ ->
                 simulation.raft.propose(node, new Command.Revoke(group, name, OptionalLong.of(member.incarnation())));
         }
     }

@@ -3,8 +3,8 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.pod.PodGoodbye;
-import io.groupmembership.membership.pod.PodJoin;
+import io.groupmembership.membership.pod.PodJoinDecision;
+import io.groupmembership.membership.pod.PodLeaveDecision;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.LateGoodbyes;
@@ -39,8 +39,8 @@ final class PodAgent extends Agent {
     }
 
     @Override
-    boolean believes() {
-        return pod.believes(heartbeat.incarnation());
+    boolean believesItIsMember() {
+        return pod.believesItIsMember(heartbeat.incarnation());
     }
 
     @Override
@@ -66,7 +66,7 @@ final class PodAgent extends Agent {
     @Override
     void die() {
         super.die();
-        pod.record = outliver.forSuccessor().or(() -> pod.record);
+        pod.record = supervisor.forSuccessor().or(() -> pod.record);
         pod.replace(this);
     }
 
@@ -79,7 +79,7 @@ final class PodAgent extends Agent {
     /** Without the API server, its heartbeat key only lets it give work up. */
     @Override
     boolean isAuthorized(Node node, Command command) {
-        return !simulation.conditions.apiServerIsDown
+        return !simulation.groundTruth.apiServerIsDown
                 || switch (command) {
                     case Command.Amend amend ->
                         switch (amend.amendments().getFirst()) {
@@ -105,7 +105,7 @@ final class PodAgent extends Agent {
         Optional<Member> found = simulation.mostRecent().orElse(node).state.member(group, memberId);
         switch (command) {
             case Command.Join join
-            when pod.rules.looks() -> join(node, join.joiners().getFirst(), found, answer);
+            when pod.rules.checksPod() -> join(node, join.joiners().getFirst(), found, answer);
             // after all nodes have restarted, even the most recent one is behind, and the barrier would wait
             case Command.Leave leave
             when simulation.plan.hasAllFeatures()
@@ -114,8 +114,8 @@ final class PodAgent extends Agent {
                     && !simulation.checks.wasRemoved(leave.incarnation().getAsLong()) ->
                 answer.accept(Optional.empty());
             case Command.Leave leave -> {
-                switch (found.map(member -> pod.rules.goodbye(pod.seen(), member.spec()))
-                        .orElse(PodGoodbye.ENDED)) {
+                switch (found.map(member -> pod.rules.leaveDecision(pod.observed(), member.spec()))
+                        .orElse(PodLeaveDecision.ENDED)) {
                     case ENDED -> super.serve(node, leave, answer);
                     case UNCERTAIN ->
                         super.serve(node, new Command.Revoke(group, memberId, leave.incarnation()), answer);
@@ -127,8 +127,9 @@ final class PodAgent extends Agent {
     }
 
     private void join(Node node, Command.Joiner joiner, Optional<Member> found, Consumer<Optional<Result>> answer) {
-        switch (PodJoin.of(pod.seen(), group.name(), found, joiner.spec().instance(), 0)) {
-            case PodJoin.Admit(Optional<String> run) -> {
+        switch (PodJoinDecision.of(
+                pod.observed(), group.name(), found, joiner.spec().instance(), 0)) {
+            case PodJoinDecision.Admit(Optional<String> run) -> {
                 Map<String, String> metadata = new HashMap<>(joiner.spec().metadata());
                 run.ifPresent(one -> metadata.put(PodRun.METADATA, one));
                 super.serve(
@@ -140,21 +141,22 @@ final class PodAgent extends Agent {
                                 joiner.spec().joinsDrained()),
                         answer);
             }
-            case PodJoin.EndFormer end -> {
+            case PodJoinDecision.EndFormer end -> {
                 answer.accept(Optional.empty());
                 pod.end(
                         node,
                         end.former(),
-                        pod.rules.fate(pod.seen(), group.name(), end.former().spec()));
+                        pod.rules.runStatus(
+                                pod.observed(), group.name(), end.former().spec()));
             }
-            case PodJoin.NotYet no
+            case PodJoinDecision.NotYet no
             when no.waiting().isPresent() ->
                 simulation.raft.propose(
                         node,
                         new Command.Withdraw(
                                 group, memberId, no.waiting().get().instance().orElseThrow()),
                         _ -> answer.accept(Optional.empty()));
-            case PodJoin.NotYet _ -> answer.accept(Optional.empty());
+            case PodJoinDecision.NotYet _ -> answer.accept(Optional.empty());
         }
     }
 }

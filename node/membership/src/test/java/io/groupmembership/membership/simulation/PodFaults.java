@@ -11,7 +11,7 @@ final class PodFaults extends Faults {
     void begin() {
         Pod pod = new Pod(simulation, PAYMENTS, "pod-" + simulation.pods.size(), new PodRules(), true);
         simulation.pods.add(pod);
-        world.after(mostly(World.MILLI, 3 * World.SECOND), pod::applicationStarts);
+        world.after(skewedBetween(World.MILLI, 3 * World.SECOND), pod::applicationStarts);
     }
 
     void disturb() {
@@ -19,7 +19,7 @@ final class PodFaults extends Faults {
             return;
         }
         Pod pod = simulation.pods.get(oneOf(simulation.pods.size()));
-        long nanos = mostly(World.MILLI, 8 * World.SECOND);
+        long nanos = skewedBetween(World.MILLI, 8 * World.SECOND);
         switch (oneOf(6)) {
             case 0 -> pod.agentEnds(chance(0.5));
             case 1 -> pod.delete(1 + oneOf(5), nanos);

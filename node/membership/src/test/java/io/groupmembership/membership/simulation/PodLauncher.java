@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class PodLauncher extends Application {
     private final Simulation simulation;
     private Readers.@Nullable Answer latest;
-    private @Nullable Launcher run;
+    private @Nullable LauncherModel run;
     private long runToken;
     private boolean hasGrace;
 
@@ -76,8 +76,9 @@ final class PodLauncher extends Application {
         if (run == null && self.leads() && self.token() > runToken && agent.clockNow() < times.terminateAtNanos()) {
             runToken = self.token();
             hasGrace = false;
-            run = new Launcher(simulation, agent, runToken, times, _ -> simulation.world.timer(this, 0, this::step));
-            simulation.leadChecks.told(this);
+            run = new LauncherModel(
+                    simulation, agent, runToken, times, _ -> simulation.world.timer(this, 0, this::step));
+            simulation.leadChecks.onToldToLead(this);
         } else if ((run == null || run.isStopping()) && self.leads() && self.token() <= runToken) {
             resign(self.token());
         } else if (run == null) {
@@ -86,7 +87,7 @@ final class PodLauncher extends Application {
     }
 
     /** @param answer null if it is about another token */
-    private void follow(Launcher running, Readers.@Nullable Answer answer, Run.Times times) {
+    private void follow(LauncherModel running, Readers.@Nullable Answer answer, Run.Times times) {
         OptionalLong graceEnds = answer == null ? OptionalLong.empty() : answer.graceEndsNanos();
         if (running.isStopping() || running.terminateAtNanos == 0) {
             graceEnds.stream().filter(_ -> hasGrace).forEach(endNanos -> running.setDeadlines(0, endNanos));
@@ -100,6 +101,7 @@ final class PodLauncher extends Application {
     }
 
     private void resign(long token) {
-        agent.tellIn(simulation.world.delay(), state -> state.application().resign(token, Duration.ZERO));
+        agent.deliverLocalInput(
+                simulation.world.delay(), state -> state.application().resign(token, Duration.ZERO));
     }
 }

@@ -1,10 +1,10 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.pod.PodGoodbye;
-import io.groupmembership.membership.pod.PodJoin;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.RunRule.Fate;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.PodJoinDecision;
+import io.groupmembership.membership.pod.PodLeaveDecision;
+import io.groupmembership.membership.pod.PodRunRules.RunStatus;
 import io.groupmembership.protocol.lease.Lending;
 
 /** The rules that bind a membership to one run of an application: those of production, and each of them broken. */
@@ -13,16 +13,16 @@ class PodRules {
         return new Lending();
     }
 
-    Fate fate(PodSeen pod, String group, MemberSpec member) {
-        return PodJoin.fate(pod, group, member);
+    RunStatus runStatus(ObservedPod pod, String group, MemberSpec member) {
+        return PodJoinDecision.status(pod, group, member);
     }
 
-    PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
-        return PodGoodbye.of(pod, member);
+    PodLeaveDecision leaveDecision(ObservedPod pod, MemberSpec member) {
+        return PodLeaveDecision.of(pod, member);
     }
 
     /** Whether the node that is asked to join looks at the pod. */
-    boolean looks() {
+    boolean checksPod() {
         return true;
     }
 
@@ -42,43 +42,43 @@ class PodRules {
     /** A run that is overtaken ends at once, and its lease is not waited for. */
     static final class EndsAtOnce extends PodRules {
         @Override
-        Fate fate(PodSeen pod, String group, MemberSpec member) {
-            return super.fate(pod, group, member) instanceof Fate.Overtaken(String detail)
-                    ? new Fate.Ended(true, detail)
-                    : super.fate(pod, group, member);
+        RunStatus runStatus(ObservedPod pod, String group, MemberSpec member) {
+            return super.runStatus(pod, group, member) instanceof RunStatus.Superseded(String detail)
+                    ? new RunStatus.Ended(true, detail)
+                    : super.runStatus(pod, group, member);
         }
     }
 
     /** A pod that loses its label leaves at once, and its lease is not waited for. */
     static final class DropsUnlabelledAtOnce extends PodRules {
         @Override
-        Fate fate(PodSeen pod, String group, MemberSpec member) {
-            Fate fate = super.fate(pod, group, member);
-            return fate instanceof Fate.Unlabelled ? new Fate.Ended(false, "no label") : fate;
+        RunStatus runStatus(ObservedPod pod, String group, MemberSpec member) {
+            RunStatus fate = super.runStatus(pod, group, member);
+            return fate instanceof RunStatus.Unlabelled ? new RunStatus.Ended(false, "no label") : fate;
         }
     }
 
     /** The label counts only at the join. */
     static final class KeepsUnlabelled extends PodRules {
         @Override
-        Fate fate(PodSeen pod, String group, MemberSpec member) {
-            return PodJoin.fateOfRun(pod, member);
+        RunStatus runStatus(ObservedPod pod, String group, MemberSpec member) {
+            return PodJoinDecision.runStatus(pod, member);
         }
     }
 
     /** An agent that ends alone says goodbye for its application. */
     static final class SpeaksForAll extends PodRules {
         @Override
-        PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
-            return PodGoodbye.ENDED;
+        PodLeaveDecision leaveDecision(ObservedPod pod, MemberSpec member) {
+            return PodLeaveDecision.ENDED;
         }
     }
 
     /** The goodbye of a deleted pod counts even after its grace period. */
     static final class TrustsDeletion extends PodRules {
         @Override
-        PodGoodbye goodbye(PodSeen pod, MemberSpec member) {
-            return pod.deleting() ? PodGoodbye.ENDED : super.goodbye(pod, member);
+        PodLeaveDecision leaveDecision(ObservedPod pod, MemberSpec member) {
+            return pod.deleting() ? PodLeaveDecision.ENDED : super.leaveDecision(pod, member);
         }
     }
 
@@ -96,9 +96,9 @@ class PodRules {
     }
 
     /** Pods are let in as any process is. */
-    static final class NeverLooks extends PodRules {
+    static final class NeverChecksPod extends PodRules {
         @Override
-        boolean looks() {
+        boolean checksPod() {
             return false;
         }
     }

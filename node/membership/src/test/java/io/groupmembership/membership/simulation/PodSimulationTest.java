@@ -81,7 +81,7 @@ class PodSimulationTest {
         long before = pod.incarnation();
         pod.exec();
         world.runUntil(world.now() + 5 * World.SECOND);
-        if (!pod.believes(before)) {
+        if (!pod.believesItIsMember(before)) {
             throw new Violation("accuracy: kubectl exec has ended the membership of " + pod.name);
         }
     }
@@ -98,7 +98,7 @@ class PodSimulationTest {
             if (isCopy && incarnation.isPresent()) {
                 throw new Violation("validity: " + pod.name + " is a copy without a label, and a member");
             }
-            if (!isCopy && !incarnation.map(pod::believes).orElse(false)) {
+            if (!isCopy && !incarnation.map(pod::believesItIsMember).orElse(false)) {
                 throw new Violation("completeness: the application of " + pod.name + " runs, and is no member");
             }
         }
@@ -122,7 +122,7 @@ class PodSimulationTest {
                 new PodRules.SpeaksForAll(),
                 new PodRules.TrustsDeletion(),
                 new PodRules.JoinsAnewForAnyProcess(),
-                new PodRules.NeverLooks());
+                new PodRules.NeverChecksPod());
     }
 
     @ParameterizedTest

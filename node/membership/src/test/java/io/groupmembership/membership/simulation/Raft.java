@@ -12,10 +12,10 @@ final class Raft {
     /** For how long a request is sent again, and how soon. */
     static final long REQUEST_NANOS = 5 * World.SECOND;
 
-    private static final long AGAIN_NANOS = 100 * World.MILLI;
+    private static final long RETRY_NANOS = 100 * World.MILLI;
 
     /** As measured on real nodes. */
-    static final long LONGEST_ELECTION_NANOS = 2 * World.SECOND;
+    static final long MAX_ELECTION_NANOS = 2 * World.SECOND;
 
     private final Simulation simulation;
     private final World world;
@@ -48,7 +48,7 @@ final class Raft {
 
     void start() {
         elect();
-        world.after(0, this::watchLeader);
+        world.after(0, this::checkLeader);
     }
 
     /** The group has ended. Nothing is committed until the next one begins. */
@@ -64,8 +64,8 @@ final class Raft {
 
     // ---- leading
 
-    private void watchLeader() {
-        world.after(100 * World.MILLI, this::watchLeader);
+    private void checkLeader() {
+        world.after(100 * World.MILLI, this::checkLeader);
         if (log.leader < 0 || hasMajority(log.leader)) {
             ableNanos = world.now();
         } else if (world.now() - ableNanos >= patienceNanos) {
@@ -73,12 +73,12 @@ final class Raft {
         }
         if (log.leader < 0 && !electing) {
             electing = true;
-            long longestNanos = simulation.plan.hasCurrentAgents() ? LONGEST_ELECTION_NANOS : World.SECOND;
+            long longestNanos = simulation.plan.hasCurrentAgents() ? MAX_ELECTION_NANOS : World.SECOND;
             world.after(world.between(200 * World.MILLI, longestNanos), this::elect);
         }
         for (Node node : simulation.nodes()) {
             boolean hearsOfLeader = log.leader >= 0 && world.reaches(log.leader, node.place);
-            if (node.leads() && node.place != log.leader && node.runs() && (hearsOfLeader || world.chance(0.1))) {
+            if (node.leads() && node.place != log.leader && node.isRunning() && (hearsOfLeader || world.chance(0.1))) {
                 node.setLeads(false);
             }
         }
@@ -88,14 +88,14 @@ final class Raft {
         List<Node> nodes = simulation.nodes();
         if (stopped
                 || !log.configured().contains(place)
-                || !nodes.get(place).runs()
-                || simulation.isLame(nodes.get(place))) {
+                || !nodes.get(place).isRunning()
+                || simulation.isFaulty(nodes.get(place))) {
             return false;
         }
         int reached = 0;
         for (int other : log.configured()) {
             if (other == place
-                    || (nodes.get(other).runs() && world.reaches(place, other) && world.reaches(other, place))) {
+                    || (nodes.get(other).isRunning() && world.reaches(place, other) && world.reaches(other, place))) {
                 reached++;
             }
         }
@@ -114,7 +114,7 @@ final class Raft {
     private void lead(int place) {
         log.leader = place;
         Node leader = simulation.nodes().get(place);
-        world.tell(() -> leader.name() + " leads");
+        world.trace(() -> leader.name() + " leads");
         leader.setLeads(true);
         leader.fetch();
     }
@@ -144,7 +144,7 @@ final class Raft {
         int proposedTo = group;
         Runnable again = () -> {
             if (world.now() < untilNanos) {
-                world.after(AGAIN_NANOS, () -> {
+                world.after(RETRY_NANOS, () -> {
                     if (proposedTo == group) {
                         propose(from, command, answer, untilNanos);
                     }
@@ -152,7 +152,7 @@ final class Raft {
             }
         };
         int leader = log.leader;
-        if (leader < 0 || !from.runs() || !world.reaches(from.place, leader)) {
+        if (leader < 0 || !from.isRunning() || !world.reaches(from.place, leader)) {
             again.run();
             return;
         }
@@ -201,7 +201,7 @@ final class Raft {
         appender.fetch();
         for (Node node : simulation.nodes()) {
             if (node.place != leader) {
-                world.after(world.between(node.lagNanos / 4, node.lagNanos), () -> node.take(true, node::fetch));
+                world.after(world.between(node.lagNanos / 4, node.lagNanos), () -> node.deliver(true, node::fetch));
             }
         }
     }

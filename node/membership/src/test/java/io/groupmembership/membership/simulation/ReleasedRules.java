@@ -57,7 +57,7 @@ class ReleasedRules extends Parts {
     }
 
     @Override
-    LateGoodbyes lateGoodbyes(AgentState agent) {
+    LateGoodbyes leaseRelease(AgentState agent) {
         return new LateGoodbyes(agent) {
             @Override
             protected void granted(long untilNanos) {

@@ -4,8 +4,8 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.NodeMonitor;
-import io.groupmembership.membership.detection.SeatSilence;
-import io.groupmembership.membership.detection.SeatVotes;
+import io.groupmembership.membership.detection.SeatSilenceDetector;
+import io.groupmembership.membership.detection.SeatVoteCounter;
 import io.groupmembership.membership.peers.PeerMessage.SeatReport;
 import io.groupmembership.membership.peers.PeerMessage.SeatState;
 import io.groupmembership.protocol.lease.GrantedLease;
@@ -111,7 +111,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                             }
                         })),
                 new SeatMutation(
-                        "a new holder does not wait", ACCURACY, 0, MutantParts.leases(new NodeMonitor.Leases() {
+                        "a new holder does not wait", ACCURACY, 0, MutantParts.leases(new NodeMonitor.LeaseFactory() {
                             @Override
                             public GrantedLease takenOver(long nowNanos, long longestNanos, ClusterTiming timing) {
                                 return new GrantedLease();
@@ -123,7 +123,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         70,
                         MutantParts.monitor(MutantMonitors.ForgetsFormerLeases::new)),
                 new SeatMutation(
-                        "seats need no node lease", "accuracy", 0, MutantParts.leases(new NodeMonitor.Leases() {
+                        "seats need no node lease", "accuracy", 0, MutantParts.leases(new NodeMonitor.LeaseFactory() {
                             @Override
                             public NodeLease ofNode(ClusterTiming timing) {
                                 return new NodeLease(1) {
@@ -134,21 +134,21 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                                 };
                             }
                         })),
-                new SeatMutation("silence needs no witness", REMOVAL, 0, silence(() -> new SeatSilence() {
+                new SeatMutation("silence needs no witness", REMOVAL, 0, silence(() -> new SeatSilenceDetector() {
                     @Override
-                    protected boolean hasWitness(MemberMonitor watch, long nowNanos) {
+                    protected boolean hasWitness(MemberMonitor memberMonitor, long nowNanos) {
                         return true;
                     }
                 })),
-                new SeatMutation("late rounds count", REMOVAL, 0, silence(() -> new SeatSilence() {
+                new SeatMutation("late rounds count", REMOVAL, 0, silence(() -> new SeatSilenceDetector() {
                     @Override
-                    protected boolean wasOnTime(MemberMonitor watch) {
+                    protected boolean wasOnTime(MemberMonitor memberMonitor) {
                         return true;
                     }
                 })),
-                new SeatMutation("joiners get no more time", REMOVAL, 0, silence(() -> new SeatSilence() {
+                new SeatMutation("joiners get no more time", REMOVAL, 0, silence(() -> new SeatSilenceDetector() {
                     @Override
-                    protected boolean hasAnswered(MemberMonitor watch) {
+                    protected boolean hasAnswered(MemberMonitor memberMonitor) {
                         return true;
                     }
                 })),
@@ -165,8 +165,8 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                 new SeatMutation("one expired seat is enough", ACCURACY, 0, votes(SeatMutation::expiredTwice)),
                 new SeatMutation("one hint is enough", "needless", 390, new Parts() {
                     @Override
-                    SeatVotes seatVotes(long nowNanos) {
-                        return new SeatVotes(nowNanos) {
+                    SeatVoteCounter seatVotes(long nowNanos) {
+                        return new SeatVoteCounter(nowNanos) {
                             @Override
                             protected int hintsNeeded() {
                                 return 1;
@@ -184,8 +184,8 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                                         : report))),
                 new SeatMutation("hints never expire", "needless", 0, new Parts() {
                     @Override
-                    SeatVotes seatVotes(long nowNanos) {
-                        return new SeatVotes(nowNanos) {
+                    SeatVoteCounter seatVotes(long nowNanos) {
+                        return new SeatVoteCounter(nowNanos) {
                             @Override
                             protected boolean isOld(long hintAgeNanos, long intervalNanos) {
                                 return false;
@@ -249,7 +249,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
             public Member afterMove(Member before, Member after) {
                 return after.equals(before)
                         ? after
-                        : after.seated(after.seats().stream()
+                        : after.withSeats(after.seats().stream()
                                 .map(move.of(before, after))
                                 .toList());
             }
@@ -258,7 +258,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
 
     /** Changes the grants of seats that were assigned by a join. */
     private static Parts joined(Supplier<GrantedLease> lease) {
-        return MutantParts.leases(new NodeMonitor.Leases() {
+        return MutantParts.leases(new NodeMonitor.LeaseFactory() {
             @Override
             public GrantedLease fresh() {
                 return lease.get();
@@ -266,10 +266,10 @@ record SeatMutation(String name, String property, int from, Parts parts) {
         });
     }
 
-    private static Parts silence(Supplier<SeatSilence> rule) {
-        return MutantParts.leases(new NodeMonitor.Leases() {
+    private static Parts silence(Supplier<SeatSilenceDetector> rule) {
+        return MutantParts.leases(new NodeMonitor.LeaseFactory() {
             @Override
-            public SeatSilence ofSeats() {
+            public SeatSilenceDetector ofSeats() {
                 return rule.get();
             }
         });
@@ -284,11 +284,11 @@ record SeatMutation(String name, String property, int from, Parts parts) {
     private static Parts votes(Function<SeatReport, Stream<SeatReport>> change) {
         return new Parts() {
             @Override
-            SeatVotes seatVotes(long nowNanos) {
-                return new SeatVotes(nowNanos) {
+            SeatVoteCounter seatVotes(long nowNanos) {
+                return new SeatVoteCounter(nowNanos) {
                     @Override
-                    public void heard(SeatReport report, long atNanos) {
-                        change.apply(report).forEach(changed -> super.heard(changed, atNanos));
+                    public void onReport(SeatReport report, long atNanos) {
+                        change.apply(report).forEach(changed -> super.onReport(changed, atNanos));
                     }
                 };
             }

@@ -13,7 +13,7 @@ class SeatSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("seats", Plan::ofSeats, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("seats", Plan::ofSeats, 0, QUICK_SEEDS))
                 .isGreaterThan(2L * QUICK_SEEDS);
     }
 

@@ -34,7 +34,7 @@ final class SeatTrials extends Faults {
         intervalNanos = state.policy(PAYMENTS).intervalMillis() * World.MILLI;
         leaseNanos = state.policy(PAYMENTS).leaseMillis() * World.MILLI;
         seated = simulation.clients().stream()
-                .filter(client -> client.believes()
+                .filter(client -> client.believesItIsMember()
                         && client.memberIn(state).filter(Member::hasSeats).isPresent())
                 .toList();
     }
@@ -51,7 +51,10 @@ final class SeatTrials extends Faults {
         boolean isSettled = world.now() - simulation.takeoverNanos > TAKEOVER_NANOS
                 && state.nodes().stream().allMatch(NodeRecord::live)
                 && simulation.clients().stream()
-                        .allMatch(client -> !client.alive || !client.wants || client.believes() || !client.hasLease());
+                        .allMatch(client -> !client.alive
+                                || !client.wantsMembership
+                                || client.believesItIsMember()
+                                || !client.hasLease());
         if (candidates.size() < 2 || !isSettled || !candidates.getFirst().knowsThatItLeads()) {
             return;
         }
@@ -74,7 +77,7 @@ final class SeatTrials extends Faults {
     }
 
     private void loseLeader(Agent leader, Agent next, long moreNanos) {
-        world.tell(() -> "trial: " + leader.name() + " is lost");
+        world.trace(() -> "trial: " + leader.name() + " is lost");
         leader.dieWithApplication();
         long boundNanos = (leaseNanos + intervalNanos + COMMITS_NANOS + moreNanos)
                 * (simulation.plan.clocksDrift() ? 12 : 10)
@@ -92,7 +95,7 @@ final class SeatTrials extends Faults {
         Node node =
                 chance(0.5) && simulation.log.leader >= 0 ? simulation.nodes().get(simulation.log.leader) : anyNode();
         long afterNanos = between(0, 8 * World.SECOND);
-        long electionNanos = Raft.LONGEST_ELECTION_NANOS + COMMITS_NANOS;
+        long electionNanos = Raft.MAX_ELECTION_NANOS + COMMITS_NANOS;
         if (chance(0.3)) {
             // between the two commits
             afterNanos = 0;
@@ -100,7 +103,7 @@ final class SeatTrials extends Faults {
                     leaseNanos - between(0, intervalNanos),
                     () -> crash(node, between(World.SECOND, 12 * World.SECOND)));
         } else {
-            crash(node, mostly(100 * World.MILLI, 12 * World.SECOND));
+            crash(node, skewedBetween(100 * World.MILLI, 12 * World.SECOND));
         }
         // the stream may have to move too, and reports are repeated for the next Raft leader
         world.after(afterNanos, () -> loseLeader(leader, next, electionNanos + 3 * intervalNanos));
@@ -108,7 +111,7 @@ final class SeatTrials extends Faults {
     }
 
     private void crash(Node node, long nanos) {
-        world.tell(() -> "trial: " + node.name() + " dies for " + nanos / World.MILLI + " ms");
+        world.trace(() -> "trial: " + node.name() + " dies for " + nanos / World.MILLI + " ms");
         node.save();
         node.crash(false);
         world.after(nanos, node::restart);
@@ -183,7 +186,7 @@ final class SeatTrials extends Faults {
 
     private void expectNoFence(Predicate<Client> whom, long untilNanos) {
         for (Client client : seated) {
-            if (whom.test(client) && !client.believes()) {
+            if (whom.test(client) && !client.believesItIsMember()) {
                 throw new Violation("needless fence: " + client.name());
             }
         }

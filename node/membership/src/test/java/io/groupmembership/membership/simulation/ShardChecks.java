@@ -43,17 +43,17 @@ final class ShardChecks {
     }
 
     /** A grant goes only to a member that asks, is ready, and is neither drained nor about to be removed. */
-    void changed(MembershipState state, GroupKey group, Set<Long> incarnations) {
+    void onShardsChanged(MembershipState state, GroupKey group, Set<Long> incarnations) {
         state.shardSummary(group).orElse(ShardSummary.NONE).takers().stream()
                 .map(ShardSummary.Taker::member)
                 .filter(member -> incarnations.contains(member.incarnation()))
-                .forEach(member -> listed(
+                .forEach(member -> onListed(
                         member,
                         state.shardsOf(group, member.memberId(), member.incarnation())
                                 .orElseThrow()));
     }
 
-    private void listed(Member member, ShardList list) {
+    private void onListed(Member member, ShardList list) {
         LeadEligibility own = member.eligibility();
         boolean takes = list.capacity() > 0 && !own.drained() && !own.unready() && member.revocation() == null;
         for (Grant grant : list.kept()) {
@@ -65,7 +65,7 @@ final class ShardChecks {
     }
 
     /** One owner for each key, and growing tokens. Under another count, any two shards may share keys. */
-    void begins(ShardWorker worker, Grant grant, int count) {
+    void onWorkStarted(ShardWorker worker, Grant grant, int count) {
         GroupKey group = worker.agent.group;
         for (Agent agent : agentsOf(group)) {
             for (ShardWorker rival : agent.workers) {
@@ -78,12 +78,12 @@ final class ShardChecks {
                 });
             }
         }
-        Term term = new Term(grant.token(), worker, worker.life());
+        Term term = new Term(grant.token(), worker, worker.generation());
         Term before = latest.put(new Shard(group, grant.shard()), term);
         if (before == null || term.token > before.token) {
             handovers++;
-            simulation.stopCommands.begins(grant.shard());
-            simulation.world.tell(() -> worker.name() + " begins " + grant + " of " + count);
+            simulation.stopCommands.onWorkStarted(grant.shard());
+            simulation.world.trace(() -> worker.name() + " begins " + grant + " of " + count);
         } else if (!term.equals(before)) {
             throw new Violation("tokens: " + worker.name() + " begins " + grant + ", after " + before.worker.name()
                     + " with " + before.token);
@@ -94,18 +94,18 @@ final class ShardChecks {
      * At the end, the shards are spread evenly over the members that can take them, and all are being worked on. A late
      * join or a late request may have begun a rebalance, which gets the time to finish.
      */
-    void complete(GroupKey group) {
+    void checkFinalState(GroupKey group) {
         boolean isTried = agentsOf(group).stream().anyMatch(agent -> agent.isBroken);
         // a broken member tries shards again from time to time
-        for (int left = isTried ? 3 : 1; left > 0 && unrest(group).isPresent(); left--) {
+        for (int left = isTried ? 3 : 1; left > 0 && imbalance(group).isPresent(); left--) {
             simulation.world.runUntil(simulation.world.now() + REBALANCE_NANOS);
         }
-        unrest(group).ifPresent(what -> {
+        imbalance(group).ifPresent(what -> {
             throw new Violation(what);
         });
     }
 
-    private Optional<String> unrest(GroupKey group) {
+    private Optional<String> imbalance(GroupKey group) {
         MembershipState state = simulation.mostRecent().orElseThrow().state;
         ShardSummary summary = state.shardSummary(group).orElse(ShardSummary.NONE);
         int working = 0;

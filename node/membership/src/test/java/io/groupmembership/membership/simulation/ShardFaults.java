@@ -16,15 +16,16 @@ final class ShardFaults extends Faults {
 
     void resize() {
         int count = chance(0.05) ? 0 : 1 + oneOf(MAX_COUNT);
-        world.tell(() -> "the count of shards is set to " + count);
+        world.trace(() -> "the count of shards is set to " + count);
         admin(new Command.PutShards(PAYMENTS, count));
     }
 
     /** As from a planner that is out of date, or wrong. */
     void moveAnyhow() {
-        anyMember(heir -> admin(new Command.MoveShards(
+        anyMember(transferee -> admin(new Command.MoveShards(
                 PAYMENTS,
-                List.of(new Command.Move(heir.heartbeat.incarnation(), List.of(oneOf(MAX_COUNT), oneOf(3)))))));
+                List.of(new Command.ShardMove(
+                        transferee.heartbeat.incarnation(), List.of(oneOf(MAX_COUNT), oneOf(3)))))));
     }
 
     private void aWorker(Consumer<ShardReader> what) {
@@ -32,40 +33,40 @@ final class ShardFaults extends Faults {
             List<ShardWorker> workers = ((Agent) client).workers;
             if (!workers.isEmpty()
                     && workers.get(oneOf(workers.size())) instanceof ShardReader reader
-                    && reader.runs()) {
+                    && reader.isRunning()) {
                 what.accept(reader);
             }
         });
     }
 
     void breakMachine() {
-        admin(FormatLevel.SEAT_MOVES.raisingCommand());
+        admin(FormatLevel.LEVEL_8.raisingCommand());
         // that may get lost, also to a fault that ends late
         world.at(
                 Plan.FAULTS_MILLIS * World.MILLI + 25 * World.SECOND,
-                () -> admin(FormatLevel.SEAT_MOVES.raisingCommand()));
+                () -> admin(FormatLevel.LEVEL_8.raisingCommand()));
         simulation.agents().stream()
                 .filter(agent ->
                         agent.alive && (agent.options.perShard().isPresent() || simulation.hasJobs) && chance(0.7))
                 .forEach(agent -> {
-                    world.tell(() -> "no command of a shard works on " + agent.name() + " any more");
+                    world.trace(() -> "no command of a shard works on " + agent.name() + " any more");
                     agent.breakShards();
                 });
     }
 
     void pauseWorker() {
-        aWorker(worker -> pause(worker, false, mostly(200 * World.MILLI, 15 * World.SECOND)));
+        aWorker(worker -> pause(worker, false, skewedBetween(200 * World.MILLI, 15 * World.SECOND)));
     }
 
     void restartWorker() {
         aWorker(worker -> {
-            world.tell(() -> worker.name() + " ends");
+            world.trace(() -> worker.name() + " ends");
             if (chance(0.5)) {
                 worker.close();
             } else {
                 worker.die();
             }
-            world.after(mostly(World.MILLI, 4 * World.SECOND), () -> {
+            world.after(skewedBetween(World.MILLI, 4 * World.SECOND), () -> {
                 if (!worker.agent.left) {
                     worker.start();
                 }

@@ -1,8 +1,8 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.availability.HeirCheck;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import io.groupmembership.membership.shards.ShardPlanner;
-import io.groupmembership.membership.state.ShardMistake;
+import io.groupmembership.membership.state.ShardRuleMutation;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
@@ -25,13 +25,13 @@ record ShardMutation(String name, String property, Parts parts) {
 
     static List<ShardMutation> all() {
         return List.of(
-                inTheLog(ShardMistake.MOVE_TAKES_AN_OWNED_SHARD, TWO_OWNERS),
-                inTheLog(ShardMistake.RELEASE_IGNORES_THE_TOKEN, TWO_OWNERS),
-                inTheLog(ShardMistake.COUNT_CHANGES_AT_ONCE, TWO_OWNERS),
-                inTheLog(ShardMistake.TOKEN_IS_NOT_NEW, "tokens"),
-                inTheLog(ShardMistake.A_DRAINED_MEMBER_TAKES, "taker"),
-                inTheLog(ShardMistake.AN_UNREADY_MEMBER_TAKES, "taker"),
-                inTheLog(ShardMistake.A_REVOKED_MEMBER_TAKES, "taker"),
+                inTheLog(ShardRuleMutation.MOVE_TAKES_AN_OWNED_SHARD, TWO_OWNERS),
+                inTheLog(ShardRuleMutation.RELEASE_IGNORES_THE_TOKEN, TWO_OWNERS),
+                inTheLog(ShardRuleMutation.COUNT_CHANGES_AT_ONCE, TWO_OWNERS),
+                inTheLog(ShardRuleMutation.TOKEN_IS_NOT_NEW, "tokens"),
+                inTheLog(ShardRuleMutation.A_DRAINED_MEMBER_TAKES, "taker"),
+                inTheLog(ShardRuleMutation.AN_UNREADY_MEMBER_TAKES, "taker"),
+                inTheLog(ShardRuleMutation.A_REVOKED_MEMBER_TAKES, "taker"),
                 inTheAgent("a promise outlasts the lease", now -> new Ownership(now) {
                     @Override
                     public Answer answer(String name, long leaseEndsNanos, long nowNanos) {
@@ -89,8 +89,8 @@ record ShardMutation(String name, String property, Parts parts) {
                 }),
                 new ShardMutation("a spare stays a spare", "balance", new Parts() {
                     @Override
-                    ShardPlanner shardPlanner(HeirCheck heirs) {
-                        return new ShardPlanner(heirs) {
+                    ShardPlanner shardPlanner(TransfereeCheck transferees) {
+                        return new ShardPlanner(transferees) {
                             @Override
                             public boolean isDue(long nowNanos) {
                                 return false;
@@ -122,10 +122,10 @@ record ShardMutation(String name, String property, Parts parts) {
         }
     }
 
-    private static ShardMutation inTheLog(ShardMistake mistake, String property) {
+    private static ShardMutation inTheLog(ShardRuleMutation mistake, String property) {
         return new ShardMutation(mistake.name(), property, new Parts() {
             @Override
-            public ShardMistake shardMistake() {
+            public ShardRuleMutation shardMistake() {
                 return mistake;
             }
         });

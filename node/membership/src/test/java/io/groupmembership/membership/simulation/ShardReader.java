@@ -51,7 +51,7 @@ final class ShardReader extends ShardWorker {
     void die() {
         super.die();
         stopping.clear();
-        open.forEach(poll -> agent.tellIn(World.MILLI, _ -> poll.disconnected()));
+        open.forEach(poll -> agent.deliverLocalInput(World.MILLI, _ -> poll.disconnected()));
         open.clear();
     }
 
@@ -59,31 +59,31 @@ final class ShardReader extends ShardWorker {
     void close() {
         String name = reader;
         die();
-        agent.tellIn(world.delay(), state -> state.shards().leave(name));
+        agent.deliverLocalInput(world.delay(), state -> state.shards().leave(name));
     }
 
     private void poll() {
         polledWithDone = done != 0;
         polledNanos = clock.at(world.now());
-        ask(
+        request(
                 world.delay(),
                 latest.version(),
                 answer -> world.timer(this, world.now() + world.delay(), () -> receive(answer)));
     }
 
-    private void ask(long nanos, long after, Consumer<Ownership.Answer> reply) {
+    private void request(long nanos, long after, Consumer<Ownership.Answer> reply) {
         String name = reader;
         long version = done;
         Set<Integer> failing = latest.shards().stream()
                 .filter(_ -> agent.isBroken)
                 .map(Grant::shard)
                 .collect(Collectors.toSet());
-        int life = life();
+        int life = generation();
         OptionalLong started = agent.startedNanos();
-        agent.tellIn(nanos, state -> {
+        agent.deliverLocalInput(nanos, state -> {
             OwnShards.Poll poll = state.shards().ask(name, capacity, after, version, started);
             state.shards().reportFailing(name, failing);
-            if (life == life()) {
+            if (life == generation()) {
                 open.add(poll);
             } else {
                 poll.disconnected();
@@ -133,9 +133,9 @@ final class ShardReader extends ShardWorker {
         stopping.remove(grant);
         if (stopping.isEmpty()) {
             follow();
-            ask(world.delay(), -1, _ -> {});
+            request(world.delay(), -1, _ -> {});
             // a repetition that arrives late
-            ask(world.between(0, 2 * World.SECOND), -1, _ -> {});
+            request(world.between(0, 2 * World.SECOND), -1, _ -> {});
         }
     }
 

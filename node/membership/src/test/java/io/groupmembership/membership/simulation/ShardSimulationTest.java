@@ -13,7 +13,7 @@ class ShardSimulationTest {
 
     @Test
     void nothingBreaks() throws InterruptedException {
-        assertThat(Seeds.assertNothingBreaks("shards", Plan::ofShards, 0, QUICK_SEEDS))
+        assertThat(SeedRunner.assertNothingBreaks("shards", Plan::ofShards, 0, QUICK_SEEDS))
                 .isGreaterThan(20L * QUICK_SEEDS);
     }
 

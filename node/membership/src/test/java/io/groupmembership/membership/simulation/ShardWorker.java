@@ -46,7 +46,7 @@ class ShardWorker extends Actor {
         Work one = new Work(count, untilNanos);
         Work before = work.put(grant, one);
         if (isWorking(one) && (before == null || !isWorking(before))) {
-            simulation.shardChecks.begins(this, grant, count);
+            simulation.shardChecks.onWorkStarted(this, grant, count);
         }
     }
 }

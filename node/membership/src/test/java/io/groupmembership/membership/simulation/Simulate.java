@@ -18,7 +18,7 @@ public final class Simulate {
     private boolean seedsGiven;
     private long from;
     private long minutes;
-    private long story = -1;
+    private long tracedSeed = -1;
     private List<LongFunction<Plan>> kinds = List.of(
             Plan::of,
             Plan::ofLead,
@@ -38,15 +38,15 @@ public final class Simulate {
     public static void main(String[] args) throws InterruptedException {
         Simulate simulate = new Simulate();
         try {
-            simulate.read(args);
+            simulate.parseArguments(args);
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());
             System.exit(2);
         }
-        System.exit((simulate.story >= 0 ? simulate.tell() : simulate.run()) ? 0 : 1);
+        System.exit((simulate.tracedSeed >= 0 ? simulate.trace() : simulate.run()) ? 0 : 1);
     }
 
-    private void read(String[] args) {
+    private void parseArguments(String[] args) {
         for (int i = 0; i < args.length; i += 2) {
             String option = args[i];
             switch (option) {
@@ -56,7 +56,7 @@ public final class Simulate {
                 }
                 case "--from" -> from = number(args, i, 0);
                 case "--minutes" -> minutes = number(args, i, 1);
-                case "--seed" -> story = number(args, i, 0);
+                case "--seed" -> tracedSeed = number(args, i, 0);
                 case "--only" ->
                     kinds = switch (i + 1 < args.length ? args[i + 1] : "") {
                         case "membership" -> List.of(Plan::of);
@@ -81,29 +81,29 @@ public final class Simulate {
         if (minutes > 0 && !seedsGiven) {
             seeds = Long.MAX_VALUE - from;
         }
-        if (story >= 0 && args.length > (kinds.size() == 1 ? 4 : 2)) {
+        if (tracedSeed >= 0 && args.length > (kinds.size() == 1 ? 4 : 2)) {
             throw new IllegalArgumentException("--seed goes with no other option than --only");
         }
     }
 
-    private static long number(String[] args, int at, long least) {
+    private static long number(String[] args, int at, long min) {
         String value = at + 1 < args.length ? args[at + 1] : "";
-        if (!value.matches("\\d{1,18}") || Long.parseLong(value) < least) {
+        if (!value.matches("\\d{1,18}") || Long.parseLong(value) < min) {
             throw new IllegalArgumentException(
-                    args[at] + " wants a whole number from " + least + " on, not '" + value + "'");
+                    args[at] + " wants a whole number from " + min + " on, not '" + value + "'");
         }
         return Long.parseLong(value);
     }
 
-    private boolean tell() {
+    private boolean trace() {
         boolean holds = true;
         for (LongFunction<Plan> kind : kinds) {
-            holds &= tell(kind.apply(story));
+            holds &= trace(kind.apply(tracedSeed));
         }
         return holds;
     }
 
-    private static boolean tell(Plan plan) {
+    private static boolean trace(Plan plan) {
         Simulation.Outcome outcome = Simulation.run(plan, Parts.PRODUCTION, System.out::println);
         System.out.println(outcome.violation().orElse("no violation"));
         shrink(outcome);
@@ -112,8 +112,8 @@ public final class Simulate {
 
     private boolean run() throws InterruptedException {
         long begunNanos = System.nanoTime();
-        Seeds.Tally all =
-                Seeds.run(from, seeds, minutes > 0 ? Duration.ofMinutes(minutes) : Duration.ofDays(365), kinds);
+        SeedRunner.Tally all =
+                SeedRunner.run(from, seeds, minutes > 0 ? Duration.ofMinutes(minutes) : Duration.ofDays(365), kinds);
         for (Simulation.Outcome bad : all.violations()) {
             System.out.println("seed " + bad.plan().seed() + " at " + bad.virtualNanos() / World.MILLI + " ms: "
                     + bad.violation().orElseThrow());

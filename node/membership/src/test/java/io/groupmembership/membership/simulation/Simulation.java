@@ -47,12 +47,12 @@ final class Simulation {
     final World world;
     final Log log = new Log();
     final Raft raft;
-    final Checks checks;
+    final MembershipChecks checks;
     final LeadChecks leadChecks = new LeadChecks(this);
     final ShardChecks shardChecks = new ShardChecks(this);
     final StopCommands stopCommands = new StopCommands(this);
-    final Conditions conditions = new Conditions(this);
-    final Optional<Liveness> liveness;
+    final GroundTruth groundTruth = new GroundTruth(this);
+    final Optional<LivenessChecks> liveness;
 
     /** Which release the processes run. */
     enum Releases {
@@ -87,12 +87,12 @@ final class Simulation {
 
     final List<Pod> pods = new ArrayList<>();
 
-    private final int mostClients;
+    private final int maxClients;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private final List<Agent> agents = new ArrayList<>();
     private boolean healed;
-    private Optional<Node> lame = Optional.empty();
+    private Optional<Node> faultyNode = Optional.empty();
 
     /**
      * What a run came to.
@@ -108,24 +108,24 @@ final class Simulation {
             int handovers,
             Optional<String> violation) {}
 
-    Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story) {
+    Simulation(Plan plan, Parts parts, @Nullable Consumer<String> tracer) {
         this(
                 plan,
                 parts,
-                story,
-                plan.hasCurrentAgents() ? ClusterTiming.USUAL : ClusterTiming.FAST,
+                tracer,
+                plan.hasCurrentAgents() ? ClusterTiming.DEFAULT : ClusterTiming.FAST,
                 plan.checksLiveness() ? 2 * MAX_CLIENTS : MAX_CLIENTS);
     }
 
-    Simulation(Plan plan, Parts parts, @Nullable Consumer<String> story, ClusterTiming timing, int mostClients) {
+    Simulation(Plan plan, Parts parts, @Nullable Consumer<String> tracer, ClusterTiming timing, int maxClients) {
         this.plan = plan;
         this.parts = parts;
         this.timing = timing;
-        this.mostClients = mostClients;
-        this.world = new World(plan.seed(), NODE_PLACES + mostClients, story);
-        this.checks = new Checks(this);
+        this.maxClients = maxClients;
+        this.world = new World(plan.seed(), NODE_PLACES + maxClients, tracer);
+        this.checks = new MembershipChecks(this);
         this.raft = new Raft(this);
-        this.liveness = plan.checksLiveness() ? Optional.of(new Liveness(this)) : Optional.empty();
+        this.liveness = plan.checksLiveness() ? Optional.of(new LivenessChecks(this)) : Optional.empty();
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new Node(this, i, clock(parts.nodeClockStops())));
             log.configured().add(i);
@@ -141,8 +141,8 @@ final class Simulation {
     }
 
     /** An exception out of the rules is a violation too. */
-    static Outcome run(Plan plan, Parts parts, @Nullable Consumer<String> story) {
-        Simulation simulation = new Simulation(plan, parts, story);
+    static Outcome run(Plan plan, Parts parts, @Nullable Consumer<String> tracer) {
+        Simulation simulation = new Simulation(plan, parts, tracer);
         Optional<String> violation = Optional.empty();
         try {
             simulation.run();
@@ -165,12 +165,12 @@ final class Simulation {
     private void run() {
         start();
         Faults.setUp(this);
-        plan.faults().forEach(fault -> world.at(fault.atMillis() * World.MILLI, () -> fault.happen(this)));
+        plan.faults().forEach(fault -> world.at(fault.atMillis() * World.MILLI, () -> fault.inject(this)));
         if (liveness.isPresent()) {
             hasApplications = true;
             hasCommands = true;
             hasChoices = true;
-            world.at(5 * World.SECOND, () -> raft.propose(nodes.getFirst(), FormatLevel.SEAT_MOVES.raisingCommand()));
+            world.at(5 * World.SECOND, () -> raft.propose(nodes.getFirst(), FormatLevel.LEVEL_8.raisingCommand()));
             liveness.get().run();
             return;
         }
@@ -178,7 +178,7 @@ final class Simulation {
         heal();
         world.runUntil(FAULTS_NANOS + quietNanos() + successionNanos());
         awaitBackoffs();
-        checks.complete();
+        checks.checkFinalState();
     }
 
     /** A member that the nodes could not reach stays out for five minutes at most, and must then be back. */
@@ -201,7 +201,7 @@ final class Simulation {
     /** Several live processes of one name take its place one after the other, each after the lease of the one before. */
     long successionNanos() {
         long most = clients().stream()
-                .filter(client -> client.alive && client.wants)
+                .filter(client -> client.alive && client.wantsMembership)
                 .collect(Collectors.groupingBy(client -> List.of(client.group, client.memberId), Collectors.counting()))
                 .values()
                 .stream()
@@ -229,7 +229,7 @@ final class Simulation {
 
     private void heal() {
         healed = true;
-        world.tell(() -> "all is well from here on");
+        world.trace(() -> "all is well from here on");
         world.healAll();
         raft.commitNanos = World.MILLI;
         for (Node node : nodes) {
@@ -241,14 +241,14 @@ final class Simulation {
             node.resume(world.now(), false);
         }
         clients.forEach(client -> client.resume(world.now(), false));
-        clients.forEach(checks::touched);
+        clients.forEach(checks::checkStaysFenced);
         agents.forEach(agent -> agent.applications.forEach(application -> application.resume(world.now(), false)));
         whenSuspected.clear();
-        end(plan.ending(), nodes.get(world.random.nextInt(nodes.size())));
+        applyEnding(plan.ending(), nodes.get(world.random.nextInt(nodes.size())));
     }
 
     /** What goes on to be wrong, and nobody may come to harm by. */
-    private void end(Plan.Ending ending, Node node) {
+    private void applyEnding(Plan.Ending ending, Node node) {
         switch (ending) {
             case ALL_IS_WELL -> {
                 if (plan.outlasts()) {
@@ -262,7 +262,7 @@ final class Simulation {
                     return;
                 }
                 if (hasChoices) {
-                    world.after(CALM_NANOS, () -> new ChoiceFaults(this, world.random.split()).timeMove());
+                    world.after(CALM_NANOS, () -> new LeaderChoiceFaults(this, world.random.split()).timeMove());
                 } else if (plan.isMixed()) {
                     world.after(CALM_NANOS, () -> new LinkTrials(this, world.random.split()).runOne());
                 } else if (plan.hasCurrentAgents()) {
@@ -271,53 +271,53 @@ final class Simulation {
                     world.after(CALM_NANOS, () -> new LeadFaults(this, world.random.split()).timeHandover());
                 }
             }
-            case ONE_NODE_KEEPS_RESTARTING, ALL_NODES_KEEP_STALLING -> last(ending, node);
+            case ONE_NODE_KEEPS_RESTARTING, ALL_NODES_KEEP_STALLING -> startPermanentFaults(ending, node);
             case NOTHING_HEALS -> throw new IllegalStateException("this plan has no time without faults");
             case ONE_NODE_RESTARTS ->
                 world.after(CALM_NANOS, () -> {
-                    world.tell(() -> node.name() + " is restarted");
+                    world.trace(() -> node.name() + " is restarted");
                     node.save();
                     node.crash(false);
                     world.after(world.between(50 * World.MILLI, 4 * World.SECOND), node::restart);
                 });
             case ONE_NODE_LEFT_OUT -> {
-                if (cripple(node)) {
-                    world.tell(() -> node.name() + " is out of the configuration for good");
+                if (markFaulty(node)) {
+                    world.trace(() -> node.name() + " is out of the configuration for good");
                     log.configured().remove(node.place);
                 }
             }
             case ONE_NODE_COMES_BACK_EMPTY -> {
-                if (cripple(node)) {
-                    world.tell(() -> node.name() + " is back without its disk, and applies nothing any more");
+                if (markFaulty(node)) {
+                    world.trace(() -> node.name() + " is back without its disk, and applies nothing any more");
                     node.crash(true);
                     node.lagNanos = 3_600 * World.SECOND;
                     node.restart();
                 }
             }
             case ONE_NODE_APPLIES_NOTHING -> {
-                if (cripple(node)) {
-                    world.tell(() -> node.name() + " applies nothing any more");
+                if (markFaulty(node)) {
+                    world.trace(() -> node.name() + " applies nothing any more");
                     node.lagNanos = 3_600 * World.SECOND;
                 }
             }
         }
     }
 
-    private void last(Plan.Ending ending, Node node) {
-        LastingFaults faults = new LastingFaults(this);
+    private void startPermanentFaults(Plan.Ending ending, Node node) {
+        PermanentFaults faults = new PermanentFaults(this);
         if (ending == Plan.Ending.ALL_NODES_KEEP_STALLING) {
             faults.allKeepStalling();
-        } else if (cripple(node)) {
+        } else if (markFaulty(node)) {
             faults.keepsRestarting(node, 3 * World.SECOND, 9 * World.SECOND, 3 * World.SECOND);
         }
         faults.killHalf();
     }
 
-    private boolean cripple(Node node) {
+    private boolean markFaulty(Node node) {
         if (nodes.size() < 3) {
             return false;
         }
-        lame = Optional.of(node);
+        faultyNode = Optional.of(node);
         if (log.leader == node.place) {
             log.leader = -1;
         }
@@ -325,8 +325,8 @@ final class Simulation {
     }
 
     /** Whether this is the node that is not to be counted on. */
-    boolean isLame(Node node) {
-        return lame.filter(one -> one == node).isPresent();
+    boolean isFaulty(Node node) {
+        return faultyNode.filter(one -> one == node).isPresent();
     }
 
     // ---- who there is
@@ -382,7 +382,7 @@ final class Simulation {
     /** @param number tells it from all others, and all that is chance about it comes from that */
     Optional<Client> addClient(long number, GroupKey group, String memberId) {
         // the names of pods are protected by their identities
-        if (clients.size() >= mostClients - ROOM_FOR_PODS * pods.size()
+        if (clients.size() >= maxClients - ROOM_FOR_PODS * pods.size()
                 || isTaken(number)
                 || pods.stream().anyMatch(pod -> pod.name.equals(memberId))) {
             return Optional.empty();

@@ -16,7 +16,7 @@ class SimulationTest {
     }
 
     static void assertNothingBreaks(long from, long count) throws InterruptedException {
-        Seeds.Tally tally = Seeds.run(from, count, LONG, List.of(Plan::of));
+        SeedRunner.Tally tally = SeedRunner.run(from, count, LONG, List.of(Plan::of));
 
         assertThat(tally.violations())
                 .as("./gm simulate --seed tells the story of one")

@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 /** The stop commands that run or have failed. Their work goes to nobody else until their member's lease is over. */
 final class StopCommands {
     private final Simulation simulation;
-    private final List<Launcher> running = new ArrayList<>();
-    private final List<Launcher> failed = new ArrayList<>();
+    private final List<LauncherModel> running = new ArrayList<>();
+    private final List<LauncherModel> failed = new ArrayList<>();
 
     StopCommands(Simulation simulation) {
         this.simulation = simulation;
     }
 
     /** @param done is told whether it has succeeded */
-    void run(Launcher launcher, Consumer<Boolean> done) {
+    void run(LauncherModel launcher, Consumer<Boolean> done) {
         World world = simulation.world;
         running.add(launcher);
         world.after(world.between(0, world.chance(0.5) ? 100 * World.MILLI : 25 * World.SECOND), () -> {
@@ -32,30 +32,30 @@ final class StopCommands {
     }
 
     /** After a failure, the work may go on, and the lease is renewed until the agent's other runs have ended. */
-    Stream<Launcher> running() {
+    Stream<LauncherModel> running() {
         return Stream.concat(
                 running.stream(),
                 failed.stream().filter(launcher -> launcher.agent().hasValidLease()));
     }
 
-    private Stream<Launcher> unfinished() {
+    private Stream<LauncherModel> unfinished() {
         return Stream.concat(running.stream(), failed.stream())
                 .filter(launcher -> !simulation.checks.wasRemoved(launcher.incarnation));
     }
 
-    /** @param job a shard, or {@link Liveness#LEAD} */
-    void begins(int job) {
+    /** @param job a shard, or {@link LivenessChecks#LEAD} */
+    void onWorkStarted(int job) {
         forbid(launcher -> launcher.job == job);
     }
 
-    void saysGoodbye(long incarnation) {
+    void onLeave(long incarnation) {
         forbid(launcher -> launcher.incarnation == incarnation);
     }
 
-    private void forbid(Predicate<Launcher> which) {
+    private void forbid(Predicate<LauncherModel> which) {
         unfinished().filter(which).findFirst().ifPresent(launcher -> {
-            throw new Violation("two copies: " + launcher.agent().name() + " hands " + Liveness.nameOf(launcher.job)
-                    + " on before its stop command has succeeded");
+            throw new Violation("two copies: " + launcher.agent().name() + " hands "
+                    + LivenessChecks.nameOf(launcher.job) + " on before its stop command has succeeded");
         });
     }
 }

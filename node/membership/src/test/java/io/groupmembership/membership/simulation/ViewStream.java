@@ -55,13 +55,13 @@ final class ViewStream {
     void open() {
         if (agent.host.http != Host.Http.WORKS) {
             long nanos = agent.host.http == Host.Http.DROPPED ? World.SECOND : World.MILLI;
-            world.timer(agent, world.now() + nanos, () -> agent.calls.broke(this));
+            world.timer(agent, world.now() + nanos, () -> agent.calls.onStreamBroken(this));
             return;
         }
         long limitNanos = node.alive ? 2 * BARRIER_NANOS : World.MILLI;
         world.timer(agent, world.now() + limitNanos, () -> {
             if (!silent && !node.streams.contains(this)) {
-                agent.calls.broke(this);
+                agent.calls.onStreamBroken(this);
             }
         });
         world.message(agent.place, node.place, node, () -> begin(world.now() + BARRIER_NANOS));
@@ -82,7 +82,7 @@ final class ViewStream {
         } else if (world.now() < untilNanos) {
             world.timer(node, world.now() + 100 * World.MILLI, () -> begin(untilNanos));
         } else {
-            arrive(() -> agent.calls.broke(this));
+            arrive(() -> agent.calls.onStreamBroken(this));
         }
     }
 
@@ -100,7 +100,7 @@ final class ViewStream {
     private void endIfCutOff() {
         world.timer(node, world.now() + 2 * BARRIER_NANOS, () -> {
             if (!closed && !silent && !node.isUpToDate()) {
-                arrive(() -> agent.calls.broke(this));
+                arrive(() -> agent.calls.onStreamBroken(this));
             } else if (!closed) {
                 endIfCutOff();
             }
@@ -108,7 +108,7 @@ final class ViewStream {
     }
 
     /** The member's own state has changed. */
-    void concern() {
+    void onOwnStateChanged() {
         if (isOwn && !isDue) {
             isDue = true;
             world.timer(node, world.now(), this::flush);
@@ -122,11 +122,11 @@ final class ViewStream {
                     throw new Violation("stream: " + node.name() + " has not told " + agent.name() + " " + ownState()
                             + ", but " + told);
                 }
-                if (agent.isBroken && !closed && !silent && simulation.isLame(node)) {
+                if (agent.isBroken && !closed && !silent && simulation.isFaulty(node)) {
                     // as in endIfCutOff: no heartbeat shows that a new format level allows reports of failing shards
-                    arrive(() -> agent.calls.broke(this));
+                    arrive(() -> agent.calls.onStreamBroken(this));
                 }
-                concern();
+                onOwnStateChanged();
                 repeatLater();
             });
         }
@@ -138,7 +138,7 @@ final class ViewStream {
             world.timer(node, world.now() + KEEP_ALIVE_NANOS, () -> {
                 if (!closed && !silent) {
                     if (world.reaches(node.place, agent.place)) {
-                        agent.tellIn(0, _ -> following.progressed());
+                        agent.deliverLocalInput(0, _ -> following.progressed());
                     }
                     keepAliveLater();
                 }
@@ -183,7 +183,7 @@ final class ViewStream {
             OwnState own = ownState();
             isDue = false;
             told = urgent(own);
-            arrive(() -> agent.calls.received(this, GroupEvent.of(own, agent.memberId)));
+            arrive(() -> agent.calls.onReceived(this, GroupEvent.of(own, agent.memberId)));
             return;
         }
         List<GroupEvent> events = node.state
@@ -191,7 +191,7 @@ final class ViewStream {
                 .map(changes -> changes.stream().map(this::event).toList())
                 .orElseGet(() -> List.of(wholeView(view)));
         position = view;
-        events.forEach(event -> arrive(() -> agent.calls.received(this, event)));
+        events.forEach(event -> arrive(() -> agent.calls.onReceived(this, event)));
     }
 
     private GroupEvent event(ViewChange change) {
@@ -247,7 +247,7 @@ final class ViewStream {
         if (!silent) {
             silent = true;
             long limitNanos = isOwn ? OwnState.SILENCE_LIMIT_NANOS : SILENCE_NANOS;
-            world.timer(agent, world.now() + limitNanos, () -> agent.calls.broke(this));
+            world.timer(agent, world.now() + limitNanos, () -> agent.calls.onStreamBroken(this));
         }
     }
 
@@ -261,11 +261,11 @@ final class ViewStream {
     }
 
     /** Its process has ended, or its machine. */
-    void nodeEnded() {
+    void onNodeEnded() {
         if (world.chance(0.5)) {
             silence();
         } else {
-            arrive(() -> agent.calls.broke(this));
+            arrive(() -> agent.calls.onStreamBroken(this));
         }
     }
 

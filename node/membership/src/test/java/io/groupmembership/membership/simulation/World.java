@@ -14,7 +14,7 @@ final class World {
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
 
-    private record Event(long atNanos, long order, Actor owner, int life, boolean packet, Runnable action)
+    private record Event(long atNanos, long order, Actor owner, int generation, boolean packet, Runnable action)
             implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
@@ -23,7 +23,7 @@ final class World {
         }
     }
 
-    private static final int ANY_LIFE = -1;
+    private static final int ANY_GENERATION = -1;
 
     final SplittableRandom random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -36,9 +36,9 @@ final class World {
     private int healings;
     private long nowNanos;
     private long order;
-    private long happened;
+    private long eventCount;
 
-    private final @Nullable Consumer<String> story;
+    private final @Nullable Consumer<String> tracer;
 
     double loss;
     double duplicates;
@@ -46,22 +46,22 @@ final class World {
     /** How many of a hundred messages are late, and how late they may be. */
     int latePercent;
 
-    long latestNanos = MILLI;
+    long maxDelayNanos = MILLI;
 
     /**
      * @param places where processes are: messages between two of them may be cut off, each way for itself
-     * @param story is told what happens, for people; null where nobody listens
+     * @param tracer is told what happens, for people; null where nobody listens
      */
-    World(long seed, int places, @Nullable Consumer<String> story) {
-        this.story = story;
+    World(long seed, int places, @Nullable Consumer<String> tracer) {
+        this.tracer = tracer;
         this.random = new SplittableRandom(seed);
         this.places = places;
         this.queueNanos = new long[places];
     }
 
-    void tell(Supplier<String> what) {
-        if (story != null) {
-            story.accept("%8.3f s  %s".formatted(nowNanos / 1e9, what.get()));
+    void trace(Supplier<String> what) {
+        if (tracer != null) {
+            tracer.accept("%8.3f s  %s".formatted(nowNanos / 1e9, what.get()));
         }
     }
 
@@ -70,7 +70,7 @@ final class World {
     }
 
     long events() {
-        return happened;
+        return eventCount;
     }
 
     boolean chance(double probability) {
@@ -85,7 +85,7 @@ final class World {
 
     /** Whatever happens then, it is no process's. */
     void at(long trueNanos, Runnable action) {
-        events.add(new Event(Math.max(trueNanos, nowNanos), order++, NOBODY, ANY_LIFE, false, action));
+        events.add(new Event(Math.max(trueNanos, nowNanos), order++, NOBODY, ANY_GENERATION, false, action));
     }
 
     void after(long nanos, Runnable action) {
@@ -94,7 +94,7 @@ final class World {
 
     /** A timer of a process; gone with its life. */
     void timer(Actor owner, long trueNanos, Runnable action) {
-        events.add(new Event(Math.max(trueNanos, nowNanos), order++, owner, owner.life(), false, action));
+        events.add(new Event(Math.max(trueNanos, nowNanos), order++, owner, owner.generation(), false, action));
     }
 
     private static final Actor NOBODY = new Actor(-1, new Clock(0, 1, false));
@@ -104,9 +104,10 @@ final class World {
         while (next != null && next.atNanos() <= trueNanos) {
             events.remove();
             nowNanos = next.atNanos();
-            happened++;
-            if (next.life() == ANY_LIFE || next.life() == next.owner().life()) {
-                next.owner().take(next.packet(), next.action());
+            eventCount++;
+            if (next.generation() == ANY_GENERATION
+                    || next.generation() == next.owner().generation()) {
+                next.owner().deliver(next.packet(), next.action());
             }
             next = events.peek();
         }
@@ -152,7 +153,7 @@ final class World {
         loss = 0;
         duplicates = 0;
         latePercent = 0;
-        latestNanos = MILLI;
+        maxDelayNanos = MILLI;
     }
 
     boolean reaches(int from, int to) {
@@ -161,7 +162,7 @@ final class World {
 
     long delay() {
         long nanos = between(MILLI / 5, 5 * MILLI);
-        return random.nextInt(100) < latePercent ? nanos + between(0, latestNanos) : nanos;
+        return random.nextInt(100) < latePercent ? nanos + between(0, maxDelayNanos) : nanos;
     }
 
     /**
@@ -173,18 +174,18 @@ final class World {
         if (!reaches(from, to) || chance(loss)) {
             return;
         }
-        int life = toThePlace ? ANY_LIFE : receiver.life();
+        int generation = toThePlace ? ANY_GENERATION : receiver.generation();
         long sentNanos = nowNanos + queueNanos[from] + queueNanos[to];
-        events.add(new Event(sentNanos + delay(), order++, receiver, life, true, arrival));
+        events.add(new Event(sentNanos + delay(), order++, receiver, generation, true, arrival));
         if (duplicates > 0 && chance(duplicates)) {
-            events.add(new Event(sentNanos + delay(), order++, receiver, life, true, arrival));
+            events.add(new Event(sentNanos + delay(), order++, receiver, generation, true, arrival));
         }
     }
 
     /** A message over a connection: it is late or, where the way is cut, lost. To whoever has the place then. */
     void message(int from, int to, Actor receiver, Runnable arrival) {
         if (reaches(from, to)) {
-            events.add(new Event(nowNanos + delay(), order++, receiver, ANY_LIFE, true, arrival));
+            events.add(new Event(nowNanos + delay(), order++, receiver, ANY_GENERATION, true, arrival));
         }
     }
 }

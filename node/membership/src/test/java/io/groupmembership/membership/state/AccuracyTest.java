@@ -3,11 +3,11 @@ package io.groupmembership.membership.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.Result;
@@ -39,7 +39,7 @@ class AccuracyTest {
     void everyRemovedMemberWasNamedByACommand(@ForAll("schedules") Schedule schedule) {
         MembershipState state = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
+            LogEntry entry = schedule.entries().get(i);
             Command command = entry.batch().requests().getFirst().command();
             Map<GroupKey, List<Member>> before = new HashMap<>();
             state.groups()
@@ -49,7 +49,7 @@ class AccuracyTest {
             List<ViewChange> changes = new ArrayList<>();
             List<Result> ignored = state.apply(entry, Schedule.index(i), new EventSink() {
                 @Override
-                public void viewChanged(ViewChange change) {
+                public void onViewChanged(ViewChange change) {
                     changes.add(change);
                 }
             });
@@ -57,7 +57,7 @@ class AccuracyTest {
             for (ViewChange change : changes) {
                 for (ViewChange.Left left : change.left()) {
                     assertThat(before.getOrDefault(change.group(), List.of()).stream()
-                                    .map(Member::inHistory))
+                                    .map(Member::forHistory))
                             .contains(left.member());
                     assertThat(isNamed(change.group(), left, command))
                             .as("%s in %s", left, command)
@@ -77,7 +77,7 @@ class AccuracyTest {
     }
 
     private static boolean isIn(MembershipState state, GroupKey group, long incarnation) {
-        return state.living(group, incarnation).isPresent();
+        return state.memberByIncarnation(group, incarnation).isPresent();
     }
 
     private static boolean isNamed(GroupKey group, ViewChange.Left left, Command command) {
@@ -161,7 +161,7 @@ class AccuracyTest {
     @Property
     void aStaleRemovalOrLeaveChangesNothing(@ForAll("schedules") Schedule schedule) {
         TestCluster cluster = new TestCluster(schedule.play(EventSink.NONE));
-        Facts before = Facts.of(cluster.state());
+        ObservableState before = ObservableState.of(cluster.state());
         for (GroupView.Summary group : cluster.state().groups()) {
             for (Member member :
                     cluster.state().view(group.group()).orElseThrow().members()) {
@@ -184,6 +184,6 @@ class AccuracyTest {
                         .isEqualTo(new Result.Done());
             }
         }
-        assertThat(Facts.of(cluster.state())).isEqualTo(before);
+        assertThat(ObservableState.of(cluster.state())).isEqualTo(before);
     }
 }

@@ -4,12 +4,12 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
-import io.groupmembership.membership.LimitSetting;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.ShardFailure;
@@ -29,9 +29,9 @@ final class AllTags {
     static final Evidence EVIDENCE =
             new Evidence(51, List.of(new Evidence.Probe("by", "path", "result")), Map.of("first", 52L, "second", 53L));
     static final List<ShardFailure> FAILURES = List.of(new ShardFailure(3, 54, false), new ShardFailure(4, 55, true));
-    static final List<LimitSetting> LIMITS = List.of(
-            new LimitSetting(LimitSetting.DEFAULTS, NamespaceLimit.MEMBERS, 56),
-            new LimitSetting("shop", NamespaceLimit.SHARDS, 57));
+    static final List<NamespaceLimitSetting> LIMITS = List.of(
+            new NamespaceLimitSetting(NamespaceLimitSetting.DEFAULTS, NamespaceLimit.MEMBERS, 56),
+            new NamespaceLimitSetting("shop", NamespaceLimit.SHARDS, 57));
     static final List<GroupPolicy> POLICIES = List.of(
             new GroupPolicy(500, 6, 58),
             new GroupPolicy(500, 6, 58, GroupPolicy.Seats.THREE_IF_ROOM),
@@ -53,7 +53,7 @@ final class AllTags {
         Stream<Command> others = Stream.of(
                 new Command.Join(group, List.of(new Command.Joiner(spec, incarnation))),
                 new Command.Leave(group, "m", incarnation),
-                new Command.Remove(List.of(new Command.Target(group, "m", 41, 42, LeaveReason.REPLACED, EVIDENCE))),
+                new Command.Remove(List.of(new Command.Removal(group, "m", 41, 42, LeaveReason.REPLACED, EVIDENCE))),
                 new Command.KvPut("n/k", value, new KvCondition.Always()),
                 new Command.KvPut("n/k", value, new KvCondition.Absent()),
                 new Command.KvDelete("n/k", new KvCondition.Present()),
@@ -79,16 +79,16 @@ final class AllTags {
                         OptionalLong.empty(),
                         List.of(
                                 new Command.Amendment.GivesUp(42),
-                                new Command.Amendment.Lasting(),
+                                new Command.Amendment.SurvivesRejoin(),
                                 new Command.Amendment.KeepsDrain())),
                 new Command.Recover(41, 42, true),
                 new Command.Join(group, List.of(new Command.Joiner(spec, OptionalLong.empty(), true))),
                 new Command.Rejoin(group, spec),
                 new Command.DeleteGroup(group),
                 new Command.IfLeader(group, 41, new Command.KvPut("n/k", value, new KvCondition.VersionIs(42))),
-                new Command.Condemn(List.of(new Command.Condemned(group, "m", 41))),
+                new Command.RevokeSuspected(List.of(new Command.SuspectedMember(group, "m", 41))),
                 new Command.PutShards(group, 41),
-                new Command.MoveShards(group, List.of(new Command.Move(41, List.of(42, 43)))),
+                new Command.MoveShards(group, List.of(new Command.ShardMove(41, List.of(42, 43)))),
                 new Command.ReportShards(group, "m", 41, 42, List.of(grant)),
                 new Command.IfOwner(group, grant, new Command.KvDelete("n/k", new KvCondition.VersionIsNot(42))),
                 new Command.MoveSeats(List.of(new Command.SeatMove(group, "m", 41, 2, 42, "node"))),

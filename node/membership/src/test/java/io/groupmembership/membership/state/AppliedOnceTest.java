@@ -3,12 +3,12 @@ package io.groupmembership.membership.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import java.util.ArrayList;
@@ -28,22 +28,22 @@ class AppliedOnceTest {
     /** Heard by nobody, if the rule holds. */
     private static final EventSink SILENT = new EventSink() {
         @Override
-        public void viewChanged(ViewChange change) {
+        public void onViewChanged(ViewChange change) {
             throw new AssertionError("a repeated entry changed a view: " + change);
         }
 
         @Override
-        public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+        public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
             throw new AssertionError("a repeated entry assigned " + member);
         }
 
         @Override
-        public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+        public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
             throw new AssertionError("a repeated entry revoked " + member);
         }
 
         @Override
-        public void ticked(String nodeId, long nonce) {
+        public void onBeatApplied(String nodeId, long nonce) {
             throw new AssertionError("a repeated entry gave a lease to " + nodeId);
         }
     };
@@ -60,7 +60,7 @@ class AppliedOnceTest {
             for (int again = 0; again < 4; again++) {
                 int earlier = random.nextInt(i + 1);
                 Batch batch = schedule.entries().get(earlier).batch();
-                Entry copy = new Entry("node-9", 77, batch);
+                LogEntry copy = new LogEntry("node-9", 77, batch);
                 List<Result> results2 =
                         state.apply(TestCluster.throughTheLog(copy), Schedule.index(i) + 1 + again, SILENT);
                 // Then
@@ -72,12 +72,12 @@ class AppliedOnceTest {
                 }
             }
         }
-        assertThat(Facts.of(state)).isEqualTo(Facts.of(once));
+        assertThat(ObservableState.of(state)).isEqualTo(ObservableState.of(once));
     }
 
     private static long lowestPending(Schedule schedule, long origin, int upTo) {
         return schedule.entries().subList(0, upTo + 1).stream()
-                .map(Entry::batch)
+                .map(LogEntry::batch)
                 .filter(batch -> batch.origin() == origin && !batch.requests().isEmpty())
                 .mapToLong(Batch::lowestPending)
                 .max()
@@ -88,7 +88,7 @@ class AppliedOnceTest {
     void anEntryAgainAfterARestartEqualsOnce(@ForAll("schedules") Schedule schedule) {
         MembershipState state = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
+            LogEntry entry = schedule.entries().get(i);
             List<Result> first = state.apply(entry, Schedule.index(i), EventSink.NONE);
             byte[] before = TestCluster.snapshot(state);
             state = TestCluster.restore(before);
@@ -101,10 +101,10 @@ class AppliedOnceTest {
     void everyKeyedRequestAgainInAnotherBatchEqualsOnce(@ForAll("schedules") Schedule schedule) {
         MembershipState once = schedule.play(EventSink.NONE);
         MembershipState state = new MembershipState(TestCluster.ID);
-        List<Request> keyed = new ArrayList<>();
+        List<CommandRequest> keyed = new ArrayList<>();
         List<Result> answers = new ArrayList<>();
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
+            LogEntry entry = schedule.entries().get(i);
             List<Result> results = state.apply(entry, Schedule.index(i), EventSink.NONE);
             for (int r = 0; r < results.size(); r++) {
                 // who was told to wait asks how it goes on, and is told something else in the end
@@ -116,10 +116,10 @@ class AppliedOnceTest {
             // When: their clients send them again, by another node
             Batch again = new Batch(99, i + 1, i + 1, List.copyOf(keyed));
             List<Result> second = state.apply(
-                    TestCluster.throughTheLog(new Entry("node-2", 5, again)), Schedule.index(i) + 1, SILENT);
+                    TestCluster.throughTheLog(new LogEntry("node-2", 5, again)), Schedule.index(i) + 1, SILENT);
             assertThat(second).isEqualTo(answers);
         }
-        assertThat(Facts.of(state)).isEqualTo(Facts.of(once));
+        assertThat(ObservableState.of(state)).isEqualTo(ObservableState.of(once));
     }
 
     private static boolean isToWait(Result result) {

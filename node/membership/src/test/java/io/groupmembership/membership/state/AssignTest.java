@@ -42,9 +42,9 @@ class AssignTest {
     }
 
     private void isSkipped(Assignment assignment) {
-        Facts before = Facts.of(cluster.state());
+        ObservableState before = ObservableState.of(cluster.state());
         assertThat(cluster.apply(assign(assignment))).isEqualTo(new Result.Done());
-        assertThat(Facts.of(cluster.state())).isEqualTo(before);
+        assertThat(ObservableState.of(cluster.state())).isEqualTo(before);
         assertThat(cluster.assigned).isEmpty();
     }
 

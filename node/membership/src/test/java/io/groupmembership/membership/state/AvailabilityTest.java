@@ -7,9 +7,9 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.availability.FailoverCoordinator;
 import io.groupmembership.membership.availability.ScriptedProber;
-import io.groupmembership.membership.availability.Succession;
+import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.shards.ShardPlanner;
@@ -25,15 +25,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Work goes only to members that can take it. The members are a, b and c, and a leads. */
-class AvailabilityTest implements Succession.Log {
+class AvailabilityTest implements FailoverCoordinator.Log {
 
     private static final long SECOND = 1_000_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
     private final ScriptedProber prober = new ScriptedProber();
-    private final Succession succession = new Succession(this, prober);
-    private final ShardPlanner shards = new ShardPlanner(prober.heirCheck());
-    private final LeadPlanner lead = new LeadPlanner(prober.heirCheck());
+    private final FailoverCoordinator succession = new FailoverCoordinator(this, prober);
+    private final ShardPlanner shards = new ShardPlanner(prober.transfereeCheck());
+    private final LeadPlanner lead = new LeadPlanner(prober.transfereeCheck());
     private final List<Long> replaceable = new ArrayList<>();
     private long nowNanos;
 
@@ -51,7 +51,7 @@ class AvailabilityTest implements Succession.Log {
         prober.deliver();
         assertThat(standbys()).containsExactly("c");
 
-        Succession.newTokens(cluster.changes.getLast()).forEach(cluster::apply);
+        FailoverCoordinator.newTokenCommands(cluster.changes.getLast()).forEach(cluster::apply);
         assertThat(standbys()).containsExactly("c", "b");
     }
 
@@ -92,12 +92,12 @@ class AvailabilityTest implements Succession.Log {
     @Test
     void aSilentStandbyKeepsItsPlaceUnlessTheGroupOutlastsOutages() {
         prober.reported.add("b");
-        succession.silent(List.of(question("b")));
+        succession.onSilent(List.of(question("b")));
         prober.deliver();
         assertThat(standbys()).containsExactly("b", "c");
 
         cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.outlasting(100_000, 10)));
-        succession.silent(List.of(question("b")));
+        succession.onSilent(List.of(question("b")));
         prober.deliver();
         assertThat(standbys()).containsExactly("c");
     }
@@ -151,7 +151,7 @@ class AvailabilityTest implements Succession.Log {
         amend("a", new Command.Amendment.Drained(true));
         planFor(3);
 
-        assertThat(heirs()).containsExactly(incarnation("c"), incarnation("c"));
+        assertThat(transferees()).containsExactly(incarnation("c"), incarnation("c"));
     }
 
     @Test
@@ -159,21 +159,21 @@ class AvailabilityTest implements Succession.Log {
         takeShards(6);
         amend("a", new Command.Amendment.Drained(true));
         planFor(3);
-        assertThat(heirs()).contains(incarnation("b"));
+        assertThat(transferees()).contains(incarnation("b"));
 
         prober.answers.put("b", Availability.SILENT);
         planFor(2);
-        assertThat(heirs()).containsOnly(incarnation("c"));
+        assertThat(transferees()).containsOnly(incarnation("c"));
     }
 
     @Test
     void aMemberThatOnlyThisNodeCannotReachGetsItsShareLater() {
         prober.answers.put("b", Availability.SILENT);
         takeShards(6);
-        assertThat(heirs()).isEmpty();
+        assertThat(transferees()).isEmpty();
 
         planFor(20);
-        assertThat(heirs()).containsOnly(incarnation("b"));
+        assertThat(transferees()).containsOnly(incarnation("b"));
     }
 
     @Test
@@ -196,11 +196,12 @@ class AvailabilityTest implements Succession.Log {
     @Test
     void aMemberWithThreeSeatsIsReportedWhileTwoOfThemAsk() {
         cluster.apply(new Command.PutPolicy(PAYMENTS, new GroupPolicy(1_000, 3, 10, GroupPolicy.Seats.THREE)));
-        ReportedMembers reported = new ReportedMembers();
-        reported.asked(new PeerMessage.Questions("node-1", List.of(question("a"))), cluster.state(), 0);
+        UnavailableMembers reported = new UnavailableMembers();
+        reported.onProbeRequests(new PeerMessage.ProbeRequests("node-1", List.of(question("a"))), cluster.state(), 0);
         assertThat(reported.contains(incarnation("a"), 0)).isFalse();
 
-        reported.asked(new PeerMessage.Questions("node-2", List.of(question("a"))), cluster.state(), SECOND);
+        reported.onProbeRequests(
+                new PeerMessage.ProbeRequests("node-2", List.of(question("a"))), cluster.state(), SECOND);
         assertThat(reported.contains(incarnation("a"), SECOND)).isTrue();
         assertThat(reported.contains(incarnation("a"), 3 * SECOND)).isFalse();
     }
@@ -224,16 +225,16 @@ class AvailabilityTest implements Succession.Log {
         }
     }
 
-    private List<Long> heirs() {
+    private List<Long> transferees() {
         return IntStream.range(0, 6)
-                .mapToObj(cluster.state().shards(PAYMENTS).orElseThrow()::heir)
-                .filter(heir -> heir != 0)
+                .mapToObj(cluster.state().shards(PAYMENTS).orElseThrow()::transferee)
+                .filter(transferee -> transferee != 0)
                 .toList();
     }
 
     private void says(String memberId, Availability availability) {
         prober.answers.put(memberId, availability);
-        var _ = succession.disconnected(Map.of(question(memberId), availability), replaceable::add);
+        var _ = succession.onDisconnected(Map.of(question(memberId), availability), replaceable::add);
         prober.deliver();
     }
 
@@ -251,8 +252,8 @@ class AvailabilityTest implements Succession.Log {
         return cluster.member(PAYMENTS, memberId).incarnation();
     }
 
-    private PeerMessage.Question question(String memberId) {
-        return new PeerMessage.Question(PAYMENTS, memberId, incarnation(memberId), 1);
+    private PeerMessage.ProbeRequest question(String memberId) {
+        return new PeerMessage.ProbeRequest(PAYMENTS, memberId, incarnation(memberId), 1);
     }
 
     @Override

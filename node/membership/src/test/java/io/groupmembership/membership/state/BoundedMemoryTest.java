@@ -7,18 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.Result.Refused;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.HeartbeatMode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +36,7 @@ class BoundedMemoryTest {
     }
 
     private static Batch batch(long origin, long sequence, long lowestPending) {
-        Request request = new Request(Optional.empty(), TestCluster.maxMembers(PAYMENTS, 10));
+        CommandRequest request = new CommandRequest(Optional.empty(), TestCluster.maxMembers(PAYMENTS, 10));
         return new Batch(origin, sequence, lowestPending, List.of(request));
     }
 
@@ -51,21 +51,21 @@ class BoundedMemoryTest {
 
     @Test
     void batchesMayArriveInAnyOrderWhileTheyArePending() {
-        BatchResults results = new BatchResults();
-        results.remember(batch(7, 3, 1), done(1));
-        assertThat(results.earlier(batch(7, 2, 1))).isEmpty();
-        results.remember(batch(7, 2, 1), done(1));
-        assertThat(results.earlier(batch(7, 3, 1))).contains(done(1));
-        assertThat(results.earlier(batch(7, 2, 1))).contains(done(1));
+        BatchResultCache results = new BatchResultCache();
+        results.put(batch(7, 3, 1), done(1));
+        assertThat(results.find(batch(7, 2, 1))).isEmpty();
+        results.put(batch(7, 2, 1), done(1));
+        assertThat(results.find(batch(7, 3, 1))).contains(done(1));
+        assertThat(results.find(batch(7, 2, 1))).contains(done(1));
     }
 
     @Test
     void resultsBelowTheLowestPendingBatchAreForgotten() {
-        BatchResults results = new BatchResults();
+        BatchResultCache results = new BatchResultCache();
         for (int i = 1; i <= 10; i++) {
-            results.remember(batch(7, i, 1), done(1));
+            results.put(batch(7, i, 1), done(1));
         }
-        results.remember(batch(7, 11, 8), done(1));
+        results.put(batch(7, 11, 8), done(1));
         assertThat(results.all())
                 .singleElement()
                 .satisfies(origin ->
@@ -74,53 +74,54 @@ class BoundedMemoryTest {
 
     @Test
     void aLowerPendingNumberDoesNotReviveAbandonedBatches() {
-        BatchResults results = new BatchResults();
-        results.remember(batch(7, 10, 10), done(1));
-        results.remember(batch(7, 11, 2), done(1));
-        assertThat(results.earlier(batch(7, 5, 2))).contains(List.of(new Refused(Refusal.GIVEN_UP, 0)));
+        BatchResultCache results = new BatchResultCache();
+        results.put(batch(7, 10, 10), done(1));
+        results.put(batch(7, 11, 2), done(1));
+        assertThat(results.find(batch(7, 5, 2))).contains(List.of(new Refused(Refusal.GIVEN_UP, 0)));
     }
 
     @Test
     void theOriginsThatWereActiveLastAreKept() {
-        BatchResults results = new BatchResults();
-        for (int origin = 0; origin < BatchResults.MAX_ORIGINS; origin++) {
-            results.remember(batch(origin, 1, 1), done(1));
+        BatchResultCache results = new BatchResultCache();
+        for (int origin = 0; origin < BatchResultCache.MAX_ORIGINS; origin++) {
+            results.put(batch(origin, 1, 1), done(1));
         }
-        results.remember(batch(0, 2, 1), done(1));
-        results.remember(batch(1_000, 1, 1), done(1));
-        assertThat(results.all()).hasSize(BatchResults.MAX_ORIGINS);
-        assertThat(results.earlier(batch(0, 1, 1))).isPresent();
-        assertThat(results.earlier(batch(1, 1, 1))).isEmpty();
+        results.put(batch(0, 2, 1), done(1));
+        results.put(batch(1_000, 1, 1), done(1));
+        assertThat(results.all()).hasSize(BatchResultCache.MAX_ORIGINS);
+        assertThat(results.find(batch(0, 1, 1))).isPresent();
+        assertThat(results.find(batch(1, 1, 1))).isEmpty();
     }
 
     @Test
     void resultsAreBoundedEvenIfTheirOriginNeverReportsProgress() {
-        BatchResults results = new BatchResults();
-        for (int i = 1; i <= BatchResults.MAX_BATCHES_OF_AN_ORIGIN + 10; i++) {
-            results.remember(batch(7, i, 1), done(1));
+        BatchResultCache results = new BatchResultCache();
+        for (int i = 1; i <= BatchResultCache.MAX_BATCHES_PER_ORIGIN + 10; i++) {
+            results.put(batch(7, i, 1), done(1));
         }
-        assertThat(results.all().iterator().next().getValue().results()).hasSize(BatchResults.MAX_BATCHES_OF_AN_ORIGIN);
-        assertThat(results.earlier(batch(7, 10, 1))).contains(List.of(new Refused(Refusal.GIVEN_UP, 0)));
-        assertThat(results.earlier(batch(7, 11, 1))).contains(done(1));
+        assertThat(results.all().iterator().next().getValue().results())
+                .hasSize(BatchResultCache.MAX_BATCHES_PER_ORIGIN);
+        assertThat(results.find(batch(7, 10, 1))).contains(List.of(new Refused(Refusal.GIVEN_UP, 0)));
+        assertThat(results.find(batch(7, 11, 1))).contains(done(1));
     }
 
     /** A node that died can't say any more what is done. */
     @Test
     void resultsOfOriginsThatFellSilentGoFirst() {
-        BatchResults results = new BatchResults();
-        int ofOneOrigin = BatchResults.MAX_RESULTS / 4;
+        BatchResultCache results = new BatchResultCache();
+        int ofOneOrigin = BatchResultCache.MAX_RESULTS / 4;
         for (int origin = 1; origin <= 5; origin++) {
-            results.remember(batch(origin, 9, 1), done(ofOneOrigin));
+            results.put(batch(origin, 9, 1), done(ofOneOrigin));
         }
         long kept = results.all().stream()
                 .flatMap(origin -> origin.getValue().results().values().stream())
                 .mapToLong(List::size)
                 .sum();
-        assertThat(kept).isLessThanOrEqualTo(BatchResults.MAX_RESULTS);
-        assertThat(results.earlier(batch(5, 9, 1)).orElseThrow()).hasSize(ofOneOrigin);
+        assertThat(kept).isLessThanOrEqualTo(BatchResultCache.MAX_RESULTS);
+        assertThat(results.find(batch(5, 9, 1)).orElseThrow()).hasSize(ofOneOrigin);
         // what is forgotten is refused, not applied again
-        assertThat(results.earlier(batch(1, 9, 1))).contains(List.of(new Refused(Refusal.GIVEN_UP, 0)));
-        assertThat(results.earlier(batch(1, 10, 1))).isEmpty();
+        assertThat(results.find(batch(1, 9, 1))).contains(List.of(new Refused(Refusal.GIVEN_UP, 0)));
+        assertThat(results.find(batch(1, 10, 1))).isEmpty();
     }
 
     // ---- requests
@@ -142,8 +143,8 @@ class BoundedMemoryTest {
     @Test
     void theSameKeyTwiceInABatchIsAppliedOnce() {
         TestCluster cluster = new TestCluster();
-        Request put = new Request(
-                Optional.of(new Request.IdempotencyKey(1, 2, 3)),
+        CommandRequest put = new CommandRequest(
+                Optional.of(new CommandRequest.IdempotencyKey(1, 2, 3)),
                 new Command.KvPut("ns/a", new byte[1], new KvCondition.Always()));
         assertThat(cluster.apply(put, put))
                 .containsOnly(new Result.Written(1, true))
@@ -152,20 +153,20 @@ class BoundedMemoryTest {
 
     @Test
     void resultsOfRequestsAreBoundByWeightAndTheOldestGoFirst() {
-        RequestResults results = new RequestResults();
+        RequestResultCache results = new RequestResultCache();
         Result heavy = new Result.Joins(done(1_000));
-        int fit = RequestResults.MAX_WEIGHT / 1_001;
+        int fit = RequestResultCache.MAX_WEIGHT / 1_001;
         for (int i = 0; i <= fit; i++) {
-            results.remember(new Request.IdempotencyKey(i, 0, 0), heavy);
+            results.put(new CommandRequest.IdempotencyKey(i, 0, 0), heavy);
         }
         assertThat(results.all()).hasSize(fit);
-        assertThat(results.earlier(new Request.IdempotencyKey(0, 0, 0))).isEmpty();
-        assertThat(results.earlier(new Request.IdempotencyKey(1, 0, 0))).contains(heavy);
-        for (int i = 0; i < RequestResults.MAX_WEIGHT; i++) {
-            results.remember(new Request.IdempotencyKey(i, 1, 0), new Result.Done());
+        assertThat(results.find(new CommandRequest.IdempotencyKey(0, 0, 0))).isEmpty();
+        assertThat(results.find(new CommandRequest.IdempotencyKey(1, 0, 0))).contains(heavy);
+        for (int i = 0; i < RequestResultCache.MAX_WEIGHT; i++) {
+            results.put(new CommandRequest.IdempotencyKey(i, 1, 0), new Result.Done());
         }
-        assertThat(results.all()).hasSize(RequestResults.MAX_WEIGHT);
-        assertThat(results.earlier(new Request.IdempotencyKey(fit, 0, 0))).isEmpty();
+        assertThat(results.all()).hasSize(RequestResultCache.MAX_WEIGHT);
+        assertThat(results.find(new CommandRequest.IdempotencyKey(fit, 0, 0))).isEmpty();
     }
 
     // ---- removals
@@ -292,6 +293,6 @@ class BoundedMemoryTest {
 
     private static ViewChange change(long number, List<Member> joined) {
         return new ViewChange(
-                number, PAYMENTS, number, Optional.of("a"), joined, List.of(), List.of(), ViewChange.News.UNKNOWN);
+                number, PAYMENTS, number, Optional.of("a"), joined, List.of(), List.of(), ViewChange.Details.UNKNOWN);
     }
 }

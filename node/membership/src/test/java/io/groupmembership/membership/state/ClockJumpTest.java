@@ -2,8 +2,8 @@ package io.groupmembership.membership.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.ResultCodec;
 import java.util.List;
@@ -26,10 +26,10 @@ class ClockJumpTest {
         MembershipState steady = new MembershipState(TestCluster.ID);
         MembershipState jumping = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
-            Entry jumped = new Entry(entry.leader(), clock.nextLong(), entry.batch());
+            LogEntry entry = schedule.entries().get(i);
+            LogEntry jumped = new LogEntry(entry.leader(), clock.nextLong(), entry.batch());
             List<Result> expected =
-                    steady.apply(new Entry(entry.leader(), i, entry.batch()), Schedule.index(i), EventSink.NONE);
+                    steady.apply(new LogEntry(entry.leader(), i, entry.batch()), Schedule.index(i), EventSink.NONE);
             List<Result> results = jumping.apply(TestCluster.throughTheLog(jumped), Schedule.index(i), EventSink.NONE);
             assertThat(ResultCodec.encode(results)).isEqualTo(ResultCodec.encode(expected));
             assertThat(members(jumping)).isEqualTo(members(steady));

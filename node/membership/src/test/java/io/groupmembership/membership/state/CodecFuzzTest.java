@@ -3,8 +3,8 @@ package io.groupmembership.membership.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
@@ -37,7 +37,7 @@ class CodecFuzzTest {
     /** What can be read can be applied: no entry may stop a node. */
     @FuzzTest
     void anEntryIsRefusedOrStableAndApplied(byte[] bytes) {
-        Optional<Entry> entry = CodecTest.isReadOrRefused(() -> EntryCodec.decode(bytes));
+        Optional<LogEntry> entry = CodecTest.isReadOrRefused(() -> EntryCodec.decode(bytes));
         if (entry.isPresent()) {
             byte[] written = TestCluster.bytes(entry.get());
             assertThat(TestCluster.bytes(EntryCodec.decode(written))).isEqualTo(written);

@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
@@ -50,15 +50,15 @@ class CodecTest {
 
     @Property
     void anEntryIsReadAsItWasWritten(@ForAll("schedules") Schedule schedule) {
-        for (Entry entry : schedule.entries()) {
+        for (LogEntry entry : schedule.entries()) {
             byte[] bytes = TestCluster.bytes(entry);
-            Entry read = EntryCodec.decode(bytes);
+            LogEntry read = EntryCodec.decode(bytes);
             assertThat(TestCluster.bytes(read)).isEqualTo(bytes);
             assertThat(read.leader()).isEqualTo(entry.leader());
             assertThat(read.leaderMillis()).isEqualTo(entry.leaderMillis());
             assertThat(read.batch().requests()).hasSameSizeAs(entry.batch().requests());
             for (int i = 0; i < read.batch().requests().size(); i++) {
-                Request request = read.batch().requests().get(i);
+                CommandRequest request = read.batch().requests().get(i);
                 Command command =
                         request.command() instanceof Command.IfLeader leader ? leader.write() : request.command();
                 if (!(command instanceof Command.KvPut)) { // arrays have no equality
@@ -128,11 +128,12 @@ class CodecTest {
     @Property(tries = 500)
     void aDamagedEntryIsReadAsAnotherOrRefused(@ForAll("schedules") Schedule schedule, @ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Entry entry = schedule.entries().get(random.nextInt(schedule.entries().size()));
+        LogEntry entry =
+                schedule.entries().get(random.nextInt(schedule.entries().size()));
         byte[] bytes = TestCluster.bytes(entry);
         for (int i = 0; i < 50; i++) {
-            byte[] damaged = Damage.any(bytes, random);
-            Optional<Entry> read = isReadOrRefused(() -> EntryCodec.decode(damaged));
+            byte[] damaged = Corruption.any(bytes, random);
+            Optional<LogEntry> read = isReadOrRefused(() -> EntryCodec.decode(damaged));
             // what can be read can be applied: no entry may stop a node
             read.ifPresent(other -> assertThat(new MembershipState(TestCluster.ID).apply(other, 1, EventSink.NONE))
                     .hasSameSizeAs(other.batch().requests()));
@@ -142,9 +143,9 @@ class CodecTest {
     @Property(tries = 200)
     void damagedResultsAreReadAsOthersOrRefused(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        byte[] bytes = ResultCodec.encode(Formats.allResults());
+        byte[] bytes = ResultCodec.encode(FormatSamples.allResults());
         for (int i = 0; i < 100; i++) {
-            byte[] damaged = Damage.any(bytes, random);
+            byte[] damaged = Corruption.any(bytes, random);
             isReadOrRefused(() -> ResultCodec.decode(damaged));
         }
     }
@@ -188,8 +189,8 @@ class CodecTest {
     /** A lease of any length must not get into the state by a damaged policy. */
     @Example
     void aPolicyOfAnIntervalThatNobodyMaySetIsRefused() {
-        Request put = new Request(Optional.empty(), TestCluster.maxMembers(TestCluster.PAYMENTS, 10));
-        byte[] entry = TestCluster.bytes(new Entry("n", 1, new Batch(1, 1, 1, List.of(put))));
+        CommandRequest put = new CommandRequest(Optional.empty(), TestCluster.maxMembers(TestCluster.PAYMENTS, 10));
+        byte[] entry = TestCluster.bytes(new LogEntry("n", 1, new Batch(1, 1, 1, List.of(put))));
         int interval = entry.length - 2 - Long.BYTES;
         for (long millis : new long[] {-1, GroupPolicy.MAX_INTERVAL_MILLIS + 1, Long.MIN_VALUE, Long.MAX_VALUE}) {
             byte[] damaged = entry.clone();
@@ -217,7 +218,7 @@ class CodecTest {
 
     @Example
     void anEntryOfANewerVersionSaysSo() {
-        byte[] bytes = TestCluster.bytes(Formats.entry());
+        byte[] bytes = TestCluster.bytes(FormatSamples.entry());
         bytes[1 + "node-1".length() + 8] = 2;
         assertThatThrownBy(() -> EntryCodec.decode(bytes))
                 .isInstanceOf(CorruptDataException.class)
@@ -254,7 +255,7 @@ class CodecTest {
                         group,
                         Collections.nCopies(1_001, TestCluster.agent("a", 1)).toArray(new MemberSpec[0])));
         for (Command command : unreadable) {
-            Batch batch = new Batch(1, 1, 1, List.of(new Request(Optional.empty(), command)));
+            Batch batch = new Batch(1, 1, 1, List.of(new CommandRequest(Optional.empty(), command)));
             assertThatThrownBy(() -> EntryCodec.encode(batch))
                     .as("%s", command.getClass())
                     .isInstanceOf(IllegalArgumentException.class);
@@ -273,9 +274,10 @@ class CodecTest {
         }
         Evidence evidence = new Evidence(5, Collections.nCopies(100, probe), figures);
         Command remove =
-                TestCluster.remove(new Command.Target(TestCluster.PAYMENTS, "a", 1, 1, LeaveReason.CRASHED, evidence));
-        Entry entry = new Entry("n", 1, new Batch(1, 1, 1, List.of(new Request(Optional.empty(), remove))));
-        Entry read = TestCluster.throughTheLog(entry);
+                TestCluster.remove(new Command.Removal(TestCluster.PAYMENTS, "a", 1, 1, LeaveReason.CRASHED, evidence));
+        LogEntry entry =
+                new LogEntry("n", 1, new Batch(1, 1, 1, List.of(new CommandRequest(Optional.empty(), remove))));
+        LogEntry read = TestCluster.throughTheLog(entry);
         assertThat(read).isEqualTo(entry);
         assertThat(evidence.probes()).hasSize(Evidence.MAX_PROBES);
         assertThat(evidence.monitorHealth()).hasSize(Evidence.MAX_FIGURES);

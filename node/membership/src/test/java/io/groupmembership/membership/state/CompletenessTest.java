@@ -3,15 +3,15 @@ package io.groupmembership.membership.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Command.Target;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.Command.Removal;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import java.util.List;
@@ -36,8 +36,8 @@ class CompletenessTest {
     void aRemovalThatMatchesTakesTheMemberOutOfTheNextView(@ForAll("schedules") Schedule schedule) {
         MembershipState state = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
-            List<Target> matching = entry.batch().requests().getFirst().command() instanceof Command.Remove remove
+            LogEntry entry = schedule.entries().get(i);
+            List<Removal> matching = entry.batch().requests().getFirst().command() instanceof Command.Remove remove
                             && entry.batch()
                                     .requests()
                                     .getFirst()
@@ -52,9 +52,9 @@ class CompletenessTest {
                 continue;
             }
             long distinct =
-                    matching.stream().mapToLong(Target::incarnation).distinct().count();
+                    matching.stream().mapToLong(Removal::incarnation).distinct().count();
             assertThat(results).containsExactly(new Result.Removed(Math.toIntExact(distinct)));
-            for (Target target : matching) {
+            for (Removal target : matching) {
                 assertThat(matches(state, target)).isFalse();
                 RemovalRecord record =
                         state.removal(target.group(), target.memberId()).orElseThrow();
@@ -79,7 +79,8 @@ class CompletenessTest {
                 assertThat(cluster.apply(cluster.ended(group.group(), member.memberId())))
                         .isEqualTo(new Result.Removed(1));
                 ViewChange change = cluster.changes.getLast();
-                assertThat(change.left()).containsExactly(new ViewChange.Left(member.inHistory(), revocation.reason()));
+                assertThat(change.left())
+                        .containsExactly(new ViewChange.Left(member.forHistory(), revocation.reason()));
                 assertThat(change.joined().stream().map(Member::spec))
                         .containsExactlyElementsOf(
                                 revocation.successor().stream().toList());
@@ -87,7 +88,7 @@ class CompletenessTest {
         }
     }
 
-    private static boolean matches(MembershipState state, Target target) {
+    private static boolean matches(MembershipState state, Removal target) {
         return state.view(target.group()).stream()
                 .flatMap(view -> view.members().stream())
                 .anyMatch(member -> member.memberId().equals(target.memberId())
@@ -112,7 +113,8 @@ class CompletenessTest {
     void aJoinThatIsAcceptedIsInTheViewOfItsAnswer(@ForAll("schedules") Schedule schedule) {
         MembershipState state = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Request request = schedule.entries().get(i).batch().requests().getFirst();
+            CommandRequest request =
+                    schedule.entries().get(i).batch().requests().getFirst();
             List<Result> results = state.apply(schedule.entries().get(i), Schedule.index(i), EventSink.NONE);
             if (!(request.command() instanceof Command.Join join)
                     || request.idempotencyKey().isPresent()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.EventSink;
-import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireWriter;
 import java.io.ByteArrayInputStream;
@@ -37,15 +37,15 @@ class DamagedSnapshotTest {
 
     @Example
     void everyFlippedBitIsFound() {
-        byte[] snapshot = TestCluster.snapshot(Formats.stateWithLeases());
+        byte[] snapshot = TestCluster.snapshot(FormatSamples.stateWithLeases());
         for (int bit = 0; bit < snapshot.length * 8; bit++) {
-            isRefused(Damage.flipped(snapshot, bit));
+            isRefused(Corruption.flipped(snapshot, bit));
         }
     }
 
     @Example
     void everyCutIsFound() {
-        byte[] snapshot = TestCluster.snapshot(Formats.stateWithLeases());
+        byte[] snapshot = TestCluster.snapshot(FormatSamples.stateWithLeases());
         for (int length = 0; length < snapshot.length; length++) {
             isRefused(Arrays.copyOf(snapshot, length));
         }
@@ -53,14 +53,14 @@ class DamagedSnapshotTest {
 
     @Example
     void everyByteThatIsMissingOrTooManyIsFound() {
-        byte[] snapshot = TestCluster.snapshot(Formats.stateWithLeases());
+        byte[] snapshot = TestCluster.snapshot(FormatSamples.stateWithLeases());
         for (int at = 0; at < snapshot.length; at++) {
-            isRefused(Damage.without(snapshot, at, 1));
+            isRefused(Corruption.without(snapshot, at, 1));
             for (int inserted : new int[] {0, 1, 0x7F, 0xFF}) {
-                isRefused(Damage.with(snapshot, at, (byte) inserted));
+                isRefused(Corruption.with(snapshot, at, (byte) inserted));
             }
         }
-        isRefused(Damage.with(snapshot, snapshot.length, (byte) 0));
+        isRefused(Corruption.with(snapshot, snapshot.length, (byte) 0));
     }
 
     @Property(tries = 100)
@@ -68,7 +68,7 @@ class DamagedSnapshotTest {
         SplittableRandom random = new SplittableRandom(seed);
         byte[] snapshot = TestCluster.snapshot(schedule.play(EventSink.NONE));
         for (int i = 0; i < 50; i++) {
-            byte[] damaged = Damage.any(snapshot, random);
+            byte[] damaged = Corruption.any(snapshot, random);
             if (!Arrays.equals(damaged, snapshot)) {
                 isRefused(damaged);
             }
@@ -81,7 +81,7 @@ class DamagedSnapshotTest {
         SplittableRandom random = new SplittableRandom(seed);
         byte[] snapshot = TestCluster.snapshot(schedule.play(EventSink.NONE));
         for (int i = 0; i < 30; i++) {
-            byte[] damaged = Damage.any(snapshot, random);
+            byte[] damaged = Corruption.any(snapshot, random);
             if (damaged.length > Long.BYTES) {
                 byte[] signed = sign(Arrays.copyOf(damaged, damaged.length - Long.BYTES));
                 CodecTest.isReadOrRefused(() -> TestCluster.restore(signed));
@@ -124,9 +124,9 @@ class DamagedSnapshotTest {
 
     @Example
     void aSnapshotOfAnotherClusterIsRefusedAndSaysSo() {
-        byte[] snapshot = TestCluster.snapshot(Formats.stateWithLeases());
+        byte[] snapshot = TestCluster.snapshot(FormatSamples.stateWithLeases());
         UUID other = new UUID(3, 4);
-        assertThatThrownBy(() -> Snapshot.read(new ByteArrayInputStream(snapshot), snapshot.length, other))
+        assertThatThrownBy(() -> SnapshotCodec.read(new ByteArrayInputStream(snapshot), snapshot.length, other))
                 .isInstanceOf(CorruptDataException.class)
                 .hasMessageContaining(TestCluster.ID.toString())
                 .hasMessageContaining(other.toString());
@@ -145,7 +145,7 @@ class DamagedSnapshotTest {
                 throw new IOException("disk");
             }
         };
-        assertThatThrownBy(() -> Snapshot.read(failing, 1_000, TestCluster.ID))
+        assertThatThrownBy(() -> SnapshotCodec.read(failing, 1_000, TestCluster.ID))
                 .isInstanceOf(IOException.class)
                 .hasMessage("disk");
         OutputStream full = new OutputStream() {
@@ -154,22 +154,22 @@ class DamagedSnapshotTest {
                 throw new IOException("full");
             }
         };
-        assertThatThrownBy(() -> Snapshot.write(Formats.stateWithLeases(), full))
+        assertThatThrownBy(() -> SnapshotCodec.write(FormatSamples.stateWithLeases(), full))
                 .isInstanceOf(IOException.class)
                 .hasMessage("full");
     }
 
     @Example
     void aStreamThatGivesByteByByteIsReadAsWell() throws IOException {
-        byte[] snapshot = TestCluster.snapshot(Formats.stateWithLeases());
+        byte[] snapshot = TestCluster.snapshot(FormatSamples.stateWithLeases());
         InputStream slow = new ByteArrayInputStream(snapshot) {
             @Override
             public int read(byte[] bytes, int offset, int count) {
                 return super.read(bytes, offset, Math.min(1, count));
             }
         };
-        MembershipState state = Snapshot.read(slow, snapshot.length, TestCluster.ID);
-        assertThat(Facts.of(state)).isEqualTo(Facts.of(Formats.stateWithLeases()));
+        MembershipState state = SnapshotCodec.read(slow, snapshot.length, TestCluster.ID);
+        assertThat(ObservableState.of(state)).isEqualTo(ObservableState.of(FormatSamples.stateWithLeases()));
     }
 
     @Example
@@ -180,7 +180,7 @@ class DamagedSnapshotTest {
         cluster.apply(new Command.KvPut("ns/large", value, new KvCondition.Always()));
         cluster.apply(new Command.KvPut("ns/small", new byte[] {1}, new KvCondition.Always()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Snapshot.write(cluster.state(), out);
+        SnapshotCodec.write(cluster.state(), out);
         cluster.restart();
         assertThat(cluster.state().kv("ns/large").orElseThrow().value()).isEqualTo(value);
         assertThat(cluster.state().kv("ns/small").orElseThrow().value()).containsExactly(1);

@@ -54,7 +54,7 @@ class DeleteGroupTest {
     @Test
     void viewsGoOnAfterARestore() {
         emptyAndDelete();
-        TestCluster restored = new TestCluster(Restoration.of(cluster.state(), new UUID(9, 9), 1, 0));
+        TestCluster restored = new TestCluster(BackupRestore.of(cluster.state(), new UUID(9, 9), 1, 0));
 
         assertThat(restored.in(PAYMENTS, agent("a", 2))).isGreaterThan(first);
         assertThat(restored.view(PAYMENTS)).isGreaterThan(2);

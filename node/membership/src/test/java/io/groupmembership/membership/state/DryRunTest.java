@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.LeadEligibility;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import java.util.List;
@@ -28,7 +28,7 @@ class DryRunTest {
 
     private Optional<Result> dryRun(Command command) {
         byte[] before = cluster.snapshot();
-        Optional<Result> result = cluster.state().resultIfUnchanged(new Request(Optional.empty(), command));
+        Optional<Result> result = cluster.state().resultIfUnchanged(new CommandRequest(Optional.empty(), command));
         assertThat(cluster.snapshot()).isEqualTo(before);
         return result;
     }
@@ -79,18 +79,18 @@ class DryRunTest {
     void aDryRunGivesTheResultOfTheRealOneAndMissesNoAmendmentWithoutEffect(@ForAll("schedules") Schedule schedule) {
         MembershipState state = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
-            Request request = entry.batch().requests().getFirst();
-            Facts before = Facts.of(state);
+            LogEntry entry = schedule.entries().get(i);
+            CommandRequest request = entry.batch().requests().getFirst();
+            ObservableState before = ObservableState.of(state);
 
             Optional<Result> predicted = state.resultIfUnchanged(request);
             List<Result> results = state.apply(entry, Schedule.index(i), EventSink.NONE);
 
             if (predicted.isPresent()) {
                 assertThat(results).containsExactly(predicted.get());
-                assertThat(Facts.of(state)).isEqualTo(before);
+                assertThat(ObservableState.of(state)).isEqualTo(before);
             } else if (request.command() instanceof Command.Amend) {
-                assertThat(Facts.of(state)).isNotEqualTo(before);
+                assertThat(ObservableState.of(state)).isNotEqualTo(before);
             }
         }
     }

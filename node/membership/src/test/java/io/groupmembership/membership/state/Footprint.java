@@ -3,11 +3,11 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -51,20 +51,20 @@ final class Footprint {
 
             started = cpuNanos();
             ByteArrayOutputStream out = new ByteArrayOutputStream(members * 100);
-            Snapshot.write(state, out);
+            SnapshotCodec.write(state, out);
             long writeNanos = cpuNanos() - started;
             byte[] snapshot = out.toByteArray();
 
             started = cpuNanos();
             List<Result> down = state.apply(
-                    new Entry(
+                    new LogEntry(
                             "node-1",
                             1,
                             new Batch(
                                     9,
                                     1,
                                     1,
-                                    List.of(new Request(Optional.empty(), new Command.NodeDown("node-2", 1))))),
+                                    List.of(new CommandRequest(Optional.empty(), new Command.NodeDown("node-2", 1))))),
                     log.size(),
                     EventSink.NONE);
             long downNanos = cpuNanos() - started;
@@ -73,7 +73,7 @@ final class Footprint {
             state = new MembershipState(TestCluster.ID);
             long emptyAgain = heapBytes();
             started = cpuNanos();
-            state = Snapshot.read(new ByteArrayInputStream(snapshot), snapshot.length, TestCluster.ID);
+            state = SnapshotCodec.read(new ByteArrayInputStream(snapshot), snapshot.length, TestCluster.ID);
             long readNanos = cpuNanos() - started;
             long restoredHeap = heapBytes() - emptyAgain;
 
@@ -108,9 +108,9 @@ final class Footprint {
     /** Entries as they stand in a log: pods of replica sets, with an agent, spread over groups. */
     private static List<byte[]> log(int members, int joinsOfARequest) {
         List<byte[]> log = new ArrayList<>();
-        List<Request> requests = new ArrayList<>();
+        List<CommandRequest> requests = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
-            requests.add(new Request(Optional.empty(), TestCluster.nodeUp(node)));
+            requests.add(new CommandRequest(Optional.empty(), TestCluster.nodeUp(node)));
         }
         log.add(entry(log.size(), requests));
         requests.clear();
@@ -119,7 +119,7 @@ final class Footprint {
             joiners.add(new Joiner(spec(i), OptionalLong.empty()));
             if (joiners.size() == joinsOfARequest || i == members - 1 || (i + 1) % MEMBERS_OF_A_GROUP == 0) {
                 GroupKey group = new GroupKey("production", "payments-" + i / MEMBERS_OF_A_GROUP);
-                requests.add(new Request(Optional.empty(), new Command.Join(group, List.copyOf(joiners))));
+                requests.add(new CommandRequest(Optional.empty(), new Command.Join(group, List.copyOf(joiners))));
                 joiners.clear();
             }
             if (requests.size() == REQUESTS || i == members - 1) {
@@ -130,9 +130,9 @@ final class Footprint {
         return log;
     }
 
-    private static byte[] entry(long sequence, List<Request> requests) {
+    private static byte[] entry(long sequence, List<CommandRequest> requests) {
         return TestCluster.bytes(
-                new Entry("node-1", 1_700_000_000_000L, new Batch(7, sequence, sequence, List.copyOf(requests))));
+                new LogEntry("node-1", 1_700_000_000_000L, new Batch(7, sequence, sequence, List.copyOf(requests))));
     }
 
     private static MemberSpec spec(int number) {

@@ -37,30 +37,30 @@ class FormatLevelTest {
                         TestCluster.joinCommand(PAYMENTS, agent("a", 1)),
                         TestCluster.revoke(PAYMENTS, "a"),
                         new Command.Recover(1, 0, false)))
-                .allMatch(command -> FormatLevel.of(command) == FormatLevel.LEASES);
+                .allMatch(command -> FormatLevel.of(command) == FormatLevel.LEVEL_1);
         assertThat(List.of(
                         TestCluster.joinCommand(
                                 PAYMENTS, agent("a", 1), agent("b", 1).leadingWhenReady()),
                         amend(new Amendment.Leads(false))))
-                .allMatch(command -> FormatLevel.of(command) == FormatLevel.AMENDMENTS);
+                .allMatch(command -> FormatLevel.of(command) == FormatLevel.LEVEL_2);
         assertThat(List.of(
                         amend(new Amendment.Drained(true), new Amendment.GivesUp(1)), new Command.Recover(1, 0, true)))
-                .allMatch(command -> FormatLevel.of(command) == FormatLevel.TOKENS);
+                .allMatch(command -> FormatLevel.of(command) == FormatLevel.LEVEL_3);
     }
 
     @Test
     void theLevelRisesWithTheLogSurvivesARestartAndNeverFalls() {
         long token = cluster.in(PAYMENTS, agent("a", 1));
-        assertLevelAfterRestart(FormatLevel.LEASES);
+        assertLevelAfterRestart(FormatLevel.LEVEL_1);
 
         cluster.apply(amend(new Amendment.Drained(true)));
-        assertLevelAfterRestart(FormatLevel.AMENDMENTS);
+        assertLevelAfterRestart(FormatLevel.LEVEL_2);
 
         cluster.apply(amend(new Amendment.GivesUp(token)));
-        assertLevelAfterRestart(FormatLevel.TOKENS);
+        assertLevelAfterRestart(FormatLevel.LEVEL_3);
 
         cluster.apply(amend(new Amendment.Drained(false)));
-        assertLevelAfterRestart(FormatLevel.TOKENS);
+        assertLevelAfterRestart(FormatLevel.LEVEL_3);
     }
 
     @ParameterizedTest
@@ -87,16 +87,16 @@ class FormatLevelTest {
 
     @Test
     void aRestoredClusterHasTheLevelOfItsBackup() {
-        assertThat(Restoration.of(Formats.stateWithTokens(), new UUID(9, 9), 2, 0)
+        assertThat(BackupRestore.of(FormatSamples.stateWithTokens(), new UUID(9, 9), 2, 0)
                         .level())
-                .isEqualTo(FormatLevel.TOKENS);
+                .isEqualTo(FormatLevel.LEVEL_3);
     }
 
     @Test
     void thePositionOfAnOlderNodeTellsItsLevel() {
-        assertThat(formatsIn(POSITION)).isEqualTo(FormatSupport.upTo(FormatLevel.LEASES));
-        assertThat(formatsIn(POSITION + "00")).isEqualTo(FormatSupport.upTo(FormatLevel.LEASES));
-        assertThat(formatsIn(POSITION + "01")).isEqualTo(FormatSupport.upTo(FormatLevel.AMENDMENTS));
+        assertThat(formatsIn(POSITION)).isEqualTo(FormatSupport.upTo(FormatLevel.LEVEL_1));
+        assertThat(formatsIn(POSITION + "00")).isEqualTo(FormatSupport.upTo(FormatLevel.LEVEL_1));
+        assertThat(formatsIn(POSITION + "01")).isEqualTo(FormatSupport.upTo(FormatLevel.LEVEL_2));
         assertThat(formatsIn(POSITION + "01" + "07" + "02")).isEqualTo(new FormatSupport(7, OptionalInt.of(2)));
     }
 
@@ -121,7 +121,7 @@ class FormatLevelTest {
 
         assertThat(Arrays.stream(FormatLevel.values())).allMatch(held::knows);
         assertThat(Arrays.stream(FormatLevel.values()).filter(held::allows))
-                .containsExactly(FormatLevel.LEASES, FormatLevel.AMENDMENTS);
+                .containsExactly(FormatLevel.LEVEL_1, FormatLevel.LEVEL_2);
     }
 
     private static FormatSupport formatsIn(String hex) {

@@ -1,22 +1,22 @@
 package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.Happening;
-import io.groupmembership.membership.KvEntry;
 import io.groupmembership.membership.LeadEligibility;
+import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.Term;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.kv.KvEntry;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.api.CommandResult;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class FullState {
                 nodes(),
                 new ChangeHistory(next()),
                 new KvStore(8_000),
-                MembershipState.Rules.USUAL);
+                MembershipState.Rules.DEFAULT);
         state.raiseLevel(level);
     }
 
@@ -66,7 +66,7 @@ final class FullState {
         addRemovals();
         addResults();
         addKeys();
-        if (level.includes(FormatLevel.SEAT_MOVES)) {
+        if (level.includes(FormatLevel.LEVEL_8)) {
             state.tables().namespaces().limits().set(new Command.PutLimits(true, AllTags.LIMITS));
             addTerms();
         }
@@ -114,19 +114,19 @@ final class FullState {
         members.add(member(agent()).revoked(new Member.Revocation(LeaveReason.REPLACED, Optional.of(agent()))));
         members.add(member(agent()).revoked(new Member.Revocation(LeaveReason.EVICTED, Optional.empty())));
         members.add(member(spec(HeartbeatMode.HTTP)).assignedTo(NodeTable.NO_NODE));
-        if (level.includes(FormatLevel.AMENDMENTS)) {
+        if (level.includes(FormatLevel.LEVEL_2)) {
             members.add(member(agent().leadingWhenReady()).leading(new LeadEligibility(true, false, next())));
         }
-        if (level.includes(FormatLevel.CONDITIONS)) {
+        if (level.includes(FormatLevel.LEVEL_5)) {
             members.add(member(agent().standingBy()).leading(new LeadEligibility(false, true, next())));
             members.add(member(spec(HeartbeatMode.TCP).asPodWithoutAgent()));
         }
-        if (level.includes(FormatLevel.SEATS)) {
+        if (level.includes(FormatLevel.LEVEL_6)) {
             members.add(member(agent())
-                    .seated(List.of(
+                    .withSeats(List.of(
                             new Member.Seat(3, next()), new Member.Seat(0, next()), new Member.Seat(2, next()))));
         }
-        if (level.includes(FormatLevel.SEAT_MOVES)) {
+        if (level.includes(FormatLevel.LEVEL_8)) {
             members.add(member(agent().runningWhileLeader()).leading(new LeadEligibility(false, false, next(), true)));
             members.add(member(agent().joiningDrained()));
         }
@@ -136,7 +136,7 @@ final class FullState {
     private void addGroups(List<Member> members) {
         GroupState group = new GroupState(GROUP, next(), next(), next());
         members.forEach(group.members()::add);
-        if (level.includes(FormatLevel.SHARDS)) {
+        if (level.includes(FormatLevel.LEVEL_7)) {
             group.setShards(shards(members.get(0).incarnation(), members.get(1).incarnation()));
         }
         state.restore(group);
@@ -150,17 +150,17 @@ final class FullState {
     }
 
     /** Free, owned and recalled shards, while their count changes. */
-    private ShardState shards(long owner, long heir) {
+    private ShardState shards(long owner, long transferee) {
         ShardState shards = new ShardState();
         shards.setNextCount(5);
         shards.setCapacity(owner, 11);
-        shards.setCapacity(heir, 12);
-        var _ = shards.settle(next());
-        shards.grant(1, heir, next());
+        shards.setCapacity(transferee, 12);
+        var _ = shards.finishChanges(next());
+        shards.grant(1, transferee, next());
         shards.grant(3, owner, next());
-        shards.recall(3, heir);
+        shards.recall(3, transferee);
         shards.setNextCount(7);
-        if (level.includes(FormatLevel.SEAT_MOVES)) {
+        if (level.includes(FormatLevel.LEVEL_8)) {
             shards.setFailures(owner, AllTags.FAILURES);
         }
         return shards;
@@ -169,39 +169,46 @@ final class FullState {
     /** Members that are still present are stored in a shorter form than the others. */
     private void addHistory(List<Member> present) {
         List<Member> joined =
-                List.of(present.getFirst().inHistory(), member(agent()).inHistory());
-        List<ViewChange.Left> left = List.of(new ViewChange.Left(member(agent()).inHistory(), LeaveReason.EVICTED));
-        List<Member> amended = level.includes(FormatLevel.AMENDMENTS)
+                List.of(present.getFirst().forHistory(), member(agent()).forHistory());
+        List<ViewChange.Left> left = List.of(new ViewChange.Left(member(agent()).forHistory(), LeaveReason.EVICTED));
+        List<Member> amended = level.includes(FormatLevel.LEVEL_2)
                 ? List.of(
-                        present.get(3).inHistory(),
+                        present.get(3).forHistory(),
                         member(agent())
                                 .leading(new LeadEligibility(false, true, next()))
-                                .inHistory())
+                                .forHistory())
                 : List.of();
-        ViewChange.News news = level.includes(FormatLevel.SEAT_MOVES)
-                ? new ViewChange.News(
+        ViewChange.Details news = level.includes(FormatLevel.LEVEL_8)
+                ? new ViewChange.Details(
                         false,
                         Map.of(
                                 amended.get(0).incarnation(),
-                                Happening.DRAINED,
+                                MemberChangeType.DRAINED,
                                 amended.get(1).incarnation(),
-                                Happening.NOT_READY))
-                : ViewChange.News.UNKNOWN;
+                                MemberChangeType.NOT_READY))
+                : ViewChange.Details.UNKNOWN;
         state.history().add(new ViewChange(next(), GROUP, next(), Optional.of("leader"), joined, left, amended, news));
         state.history()
                 .add(new ViewChange(
-                        next(), GROUP, next(), Optional.empty(), List.of(), left, List.of(), ViewChange.News.UNKNOWN));
+                        next(),
+                        GROUP,
+                        next(),
+                        Optional.empty(),
+                        List.of(),
+                        left,
+                        List.of(),
+                        ViewChange.Details.UNKNOWN));
     }
 
     private void addRemovals() {
         addRemoval(LeaveReason.CRASHED, Optional.of(new UUID(next(), next())), AllTags.EVIDENCE);
         // the rules recognize these by their text
-        addRemoval(LeaveReason.EVICTED, Optional.empty(), Restoration.RESTORED);
+        addRemoval(LeaveReason.EVICTED, Optional.empty(), BackupRestore.RESTORED);
         addRemoval(LeaveReason.EVICTED, Optional.empty(), RecoveryRule.UNPROVEN);
-        if (level.includes(FormatLevel.TOKENS)) {
+        if (level.includes(FormatLevel.LEVEL_3)) {
             addRemoval(LeaveReason.EVICTED, Optional.empty(), RecoveryRule.LEASE_OVER);
         }
-        if (level.includes(FormatLevel.SEAT_MOVES)) {
+        if (level.includes(FormatLevel.LEVEL_8)) {
             addRemoval(LeaveReason.LEFT, Optional.empty(), Evidence.of(new CommandResult(7, next())));
         }
     }
@@ -219,37 +226,42 @@ final class FullState {
                         next(),
                         Map.of((long) next(), List.of(new Result.Left(next(), next()), new Result.Done())));
         state.requestResults()
-                .remember(new Request.IdempotencyKey(next(), next(), next()), new Result.Written(next(), true));
+                .put(new CommandRequest.IdempotencyKey(next(), next(), next()), new Result.Written(next(), true));
     }
 
     /** The store also holds kept members, kept drains, and the wait after a restore. */
     private void addKeys() {
         state.store().restore("shop/key", new KvEntry(new byte[] {0, 1, -1}, next()));
-        RestoreWait.begin(state.store(), state.recoveryEpoch(), next());
+        RestoreLeaseWait.begin(state.store(), state.recoveryEpoch(), next());
         keep(member(spec(HeartbeatMode.TCP)));
-        if (level.includes(FormatLevel.KEEPING)) {
+        if (level.includes(FormatLevel.LEVEL_4)) {
             keep(member(spec(HeartbeatMode.TCP)).leading(new LeadEligibility(true, false, LeadEligibility.NEVER)));
-            keep(member(spec(HeartbeatMode.TCP)).leading(LeadEligibility.NOT_YET));
+            keep(member(spec(HeartbeatMode.TCP)).leading(LeadEligibility.NOT_READY));
         }
-        if (level.includes(FormatLevel.SEAT_MOVES)) {
+        if (level.includes(FormatLevel.LEVEL_8)) {
             var _ = state.tables()
                     .drains()
-                    .follow(new Command.Amend(
+                    .apply(new Command.Amend(
                             GROUP, "drained", OptionalLong.empty(), List.of(new Command.Amendment.KeepsDrain())));
         }
     }
 
     private void keep(Member member) {
         state.tables().kept().keep(GROUP, member.spec(), true);
-        state.tables().kept().remember(GROUP, member);
+        state.tables().kept().saveChanges(GROUP, member);
     }
 
     private void addTerms() {
         TermTable terms = state.tables().groups().terms();
         terms.add(
                 GROUP,
-                new Term(
-                        "former", next(), next(), next(), next(), new Term.End(next(), next(), Happening.HANDED_OVER)));
-        terms.add(GROUP, new Term("present", next(), next(), next(), next(), null));
+                new LeaderTerm(
+                        "former",
+                        next(),
+                        next(),
+                        next(),
+                        next(),
+                        new LeaderTerm.End(next(), next(), MemberChangeType.HANDED_OVER)));
+        terms.add(GROUP, new LeaderTerm("present", next(), next(), next(), next(), null));
     }
 }

@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.Happening;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
@@ -62,8 +62,8 @@ class GoldenFormatTest {
         return String.join("", lines(name));
     }
 
-    private static Entry entryOf(Command command) {
-        return new Entry("l", 0, new Batch(0, 0, 0, List.of(new Request(Optional.empty(), command))));
+    private static LogEntry entryOf(Command command) {
+        return new LogEntry("l", 0, new Batch(0, 0, 0, List.of(new CommandRequest(Optional.empty(), command))));
     }
 
     private static String hex(byte[] bytes) {
@@ -85,14 +85,14 @@ class GoldenFormatTest {
 
         MembershipState restored = TestCluster.restore(bytes(golden));
         assertThat(restored.level()).isEqualTo(level);
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(state));
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(state));
         assertThat(hex(TestCluster.snapshot(restored))).isEqualTo(golden);
     }
 
     @Test
     void everyTagOfACommandHasItsBytes() throws IOException {
         List<String> golden = lines("commands.hex");
-        List<Entry> entries =
+        List<LogEntry> entries =
                 AllTags.commands().stream().map(GoldenFormatTest::entryOf).toList();
 
         assertThat(entries.stream().map(entry -> hex(TestCluster.bytes(entry)).substring(BEFORE_COMMAND.length())))
@@ -132,7 +132,7 @@ class GoldenFormatTest {
                 LeaveReason.values(),
                 GroupPolicy.Seats.values(),
                 NamespaceLimit.values(),
-                Happening.values(),
+                MemberChangeType.values(),
                 Result.Refusal.values());
 
         assertThat(enums.flatMap(Arrays::stream)
@@ -143,100 +143,106 @@ class GoldenFormatTest {
 
     @Test
     void anEntryHasTheBytesOfVersionOne() throws IOException {
-        assertThat(hex(TestCluster.bytes(Formats.entry()))).isEqualTo(golden("entry-v1.hex"));
+        assertThat(hex(TestCluster.bytes(FormatSamples.entry()))).isEqualTo(golden("entry-v1.hex"));
     }
 
     @Test
     void anEntryOfVersionOneIsRead() throws IOException {
-        Entry entry = EntryCodec.decode(bytes(golden("entry-v1.hex")));
+        LogEntry entry = EntryCodec.decode(bytes(golden("entry-v1.hex")));
         assertThat(hex(TestCluster.bytes(entry))).isEqualTo(golden("entry-v1.hex"));
         assertThat(entry.batch().requests())
-                .hasSameSizeAs(Formats.entry().batch().requests());
+                .hasSameSizeAs(FormatSamples.entry().batch().requests());
     }
 
     @Test
     void resultsHaveTheBytesOfVersionOne() throws IOException {
-        assertThat(hex(ResultCodec.encode(Formats.results()))).isEqualTo(golden("results-v1.hex"));
-        assertThat(ResultCodec.decode(bytes(golden("results-v1.hex")))).isEqualTo(Formats.results());
+        assertThat(hex(ResultCodec.encode(FormatSamples.results()))).isEqualTo(golden("results-v1.hex"));
+        assertThat(ResultCodec.decode(bytes(golden("results-v1.hex")))).isEqualTo(FormatSamples.results());
     }
 
     @Test
     void anEntryWithLeasesHasItsBytes() throws IOException {
         String golden = golden("entry-leases-v1.hex");
-        assertThat(hex(TestCluster.bytes(Formats.entryWithLeases()))).isEqualTo(golden);
-        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(Formats.entryWithLeases());
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithLeases()))).isEqualTo(golden);
+        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(FormatSamples.entryWithLeases());
     }
 
     @Test
     void anEntryWithAWithdrawalHasItsBytes() throws IOException {
         String golden = golden("entry-withdrawal-v1.hex");
-        assertThat(hex(TestCluster.bytes(Formats.entryWithWithdrawal()))).isEqualTo(golden);
-        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(Formats.entryWithWithdrawal());
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithWithdrawal()))).isEqualTo(golden);
+        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(FormatSamples.entryWithWithdrawal());
     }
 
     @Test
     void resultsWithLeasesHaveTheirBytes() throws IOException {
         String golden = golden("results-leases-v1.hex");
-        assertThat(hex(ResultCodec.encode(Formats.resultsWithLeases()))).isEqualTo(golden);
-        assertThat(ResultCodec.decode(bytes(golden))).isEqualTo(Formats.resultsWithLeases());
+        assertThat(hex(ResultCodec.encode(FormatSamples.resultsWithLeases()))).isEqualTo(golden);
+        assertThat(ResultCodec.decode(bytes(golden))).isEqualTo(FormatSamples.resultsWithLeases());
     }
 
     @Test
     void anEntryWithAmendmentsHasItsBytes() throws IOException {
         String golden = golden("entry-amendments-v1.hex");
-        assertThat(hex(TestCluster.bytes(Formats.entryWithAmendments()))).isEqualTo(golden);
-        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(Formats.entryWithAmendments());
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithAmendments()))).isEqualTo(golden);
+        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(FormatSamples.entryWithAmendments());
     }
 
     @Test
     void resultsWithAmendmentsHaveTheirBytes() throws IOException {
         String golden = golden("results-amendments-v1.hex");
-        assertThat(hex(ResultCodec.encode(Formats.resultsWithAmendments()))).isEqualTo(golden);
-        assertThat(ResultCodec.decode(bytes(golden))).isEqualTo(Formats.resultsWithAmendments());
+        assertThat(hex(ResultCodec.encode(FormatSamples.resultsWithAmendments())))
+                .isEqualTo(golden);
+        assertThat(ResultCodec.decode(bytes(golden))).isEqualTo(FormatSamples.resultsWithAmendments());
     }
 
     @Test
     void aSnapshotWithAmendmentsHasTheBytesOfVersionThree() throws IOException {
         String golden = golden("snapshot-v3.hex");
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithAmendments()))).isEqualTo(golden);
-        assertThat(Facts.of(TestCluster.restore(bytes(golden)))).isEqualTo(Facts.of(Formats.stateWithAmendments()));
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithAmendments())))
+                .isEqualTo(golden);
+        assertThat(ObservableState.of(TestCluster.restore(bytes(golden))))
+                .isEqualTo(ObservableState.of(FormatSamples.stateWithAmendments()));
     }
 
     @Test
     void anEntryWithTokensHasItsBytes() throws IOException {
         String golden = golden("entry-tokens-v1.hex");
-        assertThat(hex(TestCluster.bytes(Formats.entryWithTokens()))).isEqualTo(golden);
-        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(Formats.entryWithTokens());
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithTokens()))).isEqualTo(golden);
+        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(FormatSamples.entryWithTokens());
     }
 
     @Test
     void aSnapshotWithTokensHasTheBytesOfVersionFour() throws IOException {
         String golden = golden("snapshot-v4.hex");
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithTokens()))).isEqualTo(golden);
-        assertThat(Facts.of(TestCluster.restore(bytes(golden)))).isEqualTo(Facts.of(Formats.stateWithTokens()));
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithTokens()))).isEqualTo(golden);
+        assertThat(ObservableState.of(TestCluster.restore(bytes(golden))))
+                .isEqualTo(ObservableState.of(FormatSamples.stateWithTokens()));
     }
 
     @Test
     void anEntryWithKeepingHasItsBytes() throws IOException {
         String golden = golden("entry-keeping-v1.hex");
 
-        assertThat(hex(TestCluster.bytes(Formats.entryWithKeeping()))).isEqualTo(golden);
-        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(Formats.entryWithKeeping());
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithKeeping()))).isEqualTo(golden);
+        assertThat(EntryCodec.decode(bytes(golden))).isEqualTo(FormatSamples.entryWithKeeping());
     }
 
     @Test
     void aSnapshotWithKeepingHasTheBytesOfVersionFive() throws IOException {
         String golden = golden("snapshot-v5.hex");
 
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithKeeping()))).isEqualTo(golden);
-        assertThat(Facts.of(TestCluster.restore(bytes(golden)))).isEqualTo(Facts.of(Formats.stateWithKeeping()));
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithKeeping()))).isEqualTo(golden);
+        assertThat(ObservableState.of(TestCluster.restore(bytes(golden))))
+                .isEqualTo(ObservableState.of(FormatSamples.stateWithKeeping()));
     }
 
     @Test
     void aLeadersWriteAndItsRefusalHaveTheirBytes() throws IOException {
         String golden = golden("entry-if-leader-v1.hex");
 
-        assertThat(hex(TestCluster.bytes(Formats.entryWithLeadersWrites()))).isEqualTo(golden);
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithLeadersWrites())))
+                .isEqualTo(golden);
         assertThat(hex(TestCluster.bytes(EntryCodec.decode(bytes(golden))))).isEqualTo(golden);
         assertThat(hex(ResultCodec.encode(List.of(new Result.Refused(Result.Refusal.NOT_LEADER, 0)))))
                 .isEqualTo("0107120000000000000000");
@@ -247,9 +253,10 @@ class GoldenFormatTest {
         String golden = golden("snapshot-v6.hex");
         MembershipState restored = TestCluster.restore(bytes(golden));
 
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithConditions()))).isEqualTo(golden);
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(Formats.stateWithConditions()));
-        assertThat(restored.level()).isEqualTo(FormatLevel.CONDITIONS);
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithConditions())))
+                .isEqualTo(golden);
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(FormatSamples.stateWithConditions()));
+        assertThat(restored.level()).isEqualTo(FormatLevel.LEVEL_5);
     }
 
     @Test
@@ -257,9 +264,9 @@ class GoldenFormatTest {
         String entry = golden("entry-shards-v1.hex");
         String snapshot = golden("snapshot-v8.hex");
 
-        assertThat(hex(TestCluster.bytes(Formats.entryWithShards()))).isEqualTo(entry);
-        assertThat(EntryCodec.decode(bytes(entry))).isEqualTo(Formats.entryWithShards());
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithShards()))).isEqualTo(snapshot);
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithShards()))).isEqualTo(entry);
+        assertThat(EntryCodec.decode(bytes(entry))).isEqualTo(FormatSamples.entryWithShards());
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithShards()))).isEqualTo(snapshot);
         assertThat(hex(TestCluster.snapshot(TestCluster.restore(bytes(snapshot)))))
                 .isEqualTo(snapshot);
     }
@@ -278,7 +285,7 @@ class GoldenFormatTest {
                 "01" + "06");
 
         encodings.forEach((command, end) -> {
-            Entry entry = entryOf(command);
+            LogEntry entry = entryOf(command);
             assertThat(HexFormat.of().formatHex(TestCluster.bytes(entry))).endsWith(end);
             assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
             assertThat(FormatLevel.of(command).number()).isEqualTo(8);
@@ -288,7 +295,7 @@ class GoldenFormatTest {
     @Test
     void aMoveOfASeatHasItsBytes() {
         Command move = new Command.MoveSeats(List.of(new Command.SeatMove(new GroupKey("n", "g"), "a", 5, 2, 3, "x")));
-        Entry entry = entryOf(move);
+        LogEntry entry = entryOf(move);
 
         assertThat(HexFormat.of().formatHex(TestCluster.bytes(entry)))
                 .endsWith("1a" + "01" + "016e" + "0167" + "0161" + "0000000000000005" + "02" + "03" + "0178");
@@ -300,7 +307,7 @@ class GoldenFormatTest {
     void onlyALeaveWithEvidenceNeedsLevel8() {
         GroupKey group = new GroupKey("n", "g");
         Command leave = new Command.Leave(group, "a", OptionalLong.of(5), Evidence.of(new CommandResult(7, 32)));
-        Entry entry = entryOf(leave);
+        LogEntry entry = entryOf(leave);
 
         assertThat(hex(TestCluster.bytes(entry))).matches(".*1d016e01670161.*" + "0000000000000007.*0000000000000020");
         assertThat(TestCluster.throughTheLog(entry)).isEqualTo(entry);
@@ -315,48 +322,51 @@ class GoldenFormatTest {
         String entry = golden("entry-seats-v1.hex");
         String snapshot = golden("snapshot-v7.hex");
 
-        assertThat(hex(TestCluster.bytes(Formats.entryWithSeats()))).isEqualTo(entry);
+        assertThat(hex(TestCluster.bytes(FormatSamples.entryWithSeats()))).isEqualTo(entry);
         assertThat(hex(TestCluster.bytes(EntryCodec.decode(bytes(entry))))).isEqualTo(entry);
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithSeats()))).isEqualTo(snapshot);
-        assertThat(Facts.of(TestCluster.restore(bytes(snapshot)))).isEqualTo(Facts.of(Formats.stateWithSeats()));
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithSeats()))).isEqualTo(snapshot);
+        assertThat(ObservableState.of(TestCluster.restore(bytes(snapshot))))
+                .isEqualTo(ObservableState.of(FormatSamples.stateWithSeats()));
     }
 
     @Test
     void aSnapshotHasTheBytesOfVersionTwo() throws IOException {
-        assertThat(hex(TestCluster.snapshot(Formats.stateWithLeases()))).isEqualTo(golden("snapshot-v2.hex"));
+        assertThat(hex(TestCluster.snapshot(FormatSamples.stateWithLeases()))).isEqualTo(golden("snapshot-v2.hex"));
     }
 
     @Test
     void aSnapshotOfVersionTwoIsRead() throws IOException {
         MembershipState state = TestCluster.restore(bytes(golden("snapshot-v2.hex")));
-        assertThat(Facts.of(state)).isEqualTo(Facts.of(Formats.stateWithLeases()));
+        assertThat(ObservableState.of(state)).isEqualTo(ObservableState.of(FormatSamples.stateWithLeases()));
         assertThat(state.node("node-1").orElseThrow().bootId()).isEqualTo(0x1122334455667788L);
         assertThat(state.node("node-2").orElseThrow().downIndex()).isEqualTo(6);
         Member revoked =
                 state.member(new GroupKey("default", "payments"), "pod-2").orElseThrow();
         assertThat(Objects.requireNonNull(revoked.revocation()).successor()).isPresent();
         assertThat(revoked.unheardMoves()).isEqualTo(1);
-        assertThat(state.apply(Formats.entryWithLeases(), 7, EventSink.NONE))
-                .isEqualTo(Formats.state().apply(Formats.entryWithLeases(), 6, EventSink.NONE));
+        assertThat(state.apply(FormatSamples.entryWithLeases(), 7, EventSink.NONE))
+                .isEqualTo(FormatSamples.state().apply(FormatSamples.entryWithLeases(), 6, EventSink.NONE));
     }
 
     @Test
     void aSnapshotOfVersionOneIsRead() throws IOException {
         MembershipState state = TestCluster.restore(bytes(golden("snapshot-v1.hex")));
-        assertThat(Facts.of(state)).isEqualTo(beforeThereWereLeases(Facts.of(Formats.state())));
-        List<Result> again = state.apply(Formats.entry(), 6, EventSink.NONE);
-        assertThat(again).isEqualTo(new MembershipState(TestCluster.ID).apply(Formats.entry(), 5, EventSink.NONE));
+        assertThat(ObservableState.of(state))
+                .isEqualTo(beforeThereWereLeases(ObservableState.of(FormatSamples.state())));
+        List<Result> again = state.apply(FormatSamples.entry(), 6, EventSink.NONE);
+        assertThat(again)
+                .isEqualTo(new MembershipState(TestCluster.ID).apply(FormatSamples.entry(), 5, EventSink.NONE));
     }
 
     /** Members have the lease of the policy of today, nodes no past. */
-    private static Facts beforeThereWereLeases(Facts facts) {
-        return new Facts(
+    private static ObservableState beforeThereWereLeases(ObservableState facts) {
+        return new ObservableState(
                 facts.views().stream()
                         .map(view -> new GroupView(
                                 view.group(),
                                 view.view(),
                                 view.members().stream()
-                                        .map(member -> member.inHistory()
+                                        .map(member -> member.forHistory()
                                                 .withLeaseOf(view.policy().leaseMillis()))
                                         .toList(),
                                 view.policy(),
@@ -385,7 +395,8 @@ class GoldenFormatTest {
     @Test
     void aSnapshotOfVersionOneIsWrittenAsOneOfVersionTwo() throws IOException {
         MembershipState state = TestCluster.restore(bytes(golden("snapshot-v1.hex")));
-        assertThat(Facts.of(TestCluster.restore(TestCluster.snapshot(state)))).isEqualTo(Facts.of(state));
+        assertThat(ObservableState.of(TestCluster.restore(TestCluster.snapshot(state))))
+                .isEqualTo(ObservableState.of(state));
         assertThat(state.member(new GroupKey("default", "payments"), "db")
                         .orElseThrow()
                         .longestLeaseMillis())

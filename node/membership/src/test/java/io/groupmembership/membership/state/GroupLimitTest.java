@@ -119,6 +119,8 @@ class GroupLimitTest {
     }
 
     private static byte[] bytesOf(MembershipState state) {
-        return List.copyOf(Facts.of(state).views()).toString().getBytes(java.nio.charset.StandardCharsets.UTF_8);
+        return List.copyOf(ObservableState.of(state).views())
+                .toString()
+                .getBytes(java.nio.charset.StandardCharsets.UTF_8);
     }
 }

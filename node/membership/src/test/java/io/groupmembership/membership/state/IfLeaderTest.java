@@ -7,16 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeadEligibility;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -93,8 +93,8 @@ class IfLeaderTest {
     @Test
     void eachWriteOfABatchSeesTheLeaderOfItsMoment() {
         List<Result> results = cluster.apply(Stream.of(put(a), cluster.leaving(PAYMENTS, "a"), put(a), put(b))
-                .map(command -> new Request(Optional.empty(), command))
-                .toArray(Request[]::new));
+                .map(command -> new CommandRequest(Optional.empty(), command))
+                .toArray(CommandRequest[]::new));
 
         assertThat(List.of(results.get(0), results.get(2), results.get(3)))
                 .containsExactly(new Result.Written(1, true), NOT_LEADER, new Result.Written(2, false));
@@ -132,7 +132,7 @@ class IfLeaderTest {
 
     @Test
     void noTokenOutlastsARestore() {
-        TestCluster restored = new TestCluster(Restoration.of(cluster.state(), new UUID(9, 9), 1, 0));
+        TestCluster restored = new TestCluster(BackupRestore.of(cluster.state(), new UUID(9, 9), 1, 0));
         long again = restored.in(PAYMENTS, agent("a", 3));
 
         assertThat(restored.apply(put(a))).isEqualTo(NOT_LEADER);
@@ -147,11 +147,11 @@ class IfLeaderTest {
 
         cluster.apply(put(a));
         cluster.restart();
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.CONDITIONS);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_5);
     }
 
     private Optional<Result> dryRun(Command command) {
-        return cluster.state().resultIfUnchanged(new Request(Optional.empty(), command));
+        return cluster.state().resultIfUnchanged(new CommandRequest(Optional.empty(), command));
     }
 
     // ---- random logs
@@ -169,10 +169,10 @@ class IfLeaderTest {
                 case ANY_MEMBER ->
                     named.anyMatch(one -> one.members().byIncarnation(token).isPresent());
                 case ANY_LATER_TOKEN ->
-                    named.flatMap(one -> one.leads().stream()).anyMatch(leader -> leader.leadOrder() <= token);
+                    named.flatMap(one -> one.leader().stream()).anyMatch(leader -> leader.leadOrder() <= token);
                 case ANY_GROUP ->
                     tables.groups().all().stream()
-                            .flatMap(one -> one.leads().stream())
+                            .flatMap(one -> one.leader().stream())
                             .anyMatch(leader -> leader.leadOrder() == token);
             };
         }
@@ -195,26 +195,26 @@ class IfLeaderTest {
                 .isPresent();
     }
 
-    private static Optional<Entry> firstWrongAnswer(Function<Tables, KeyRules> rules) {
+    private static Optional<LogEntry> firstWrongAnswer(Function<Tables, KeyRules> rules) {
         SplittableRandom random = new SplittableRandom(1);
         for (int run = 0; run < 100; run++) {
             MembershipState state = new MembershipState(
                     TestCluster.ID,
                     new MembershipState.Rules(
                             MemberRules::new, NodeRules::new, rules, ShardRules::new, LeadRules::new));
-            List<Entry> entries = Schedule.ofSingleCommands(
+            List<LogEntry> entries = Schedule.ofSingleCommands(
                             Stream.generate(random::nextLong).limit(120).toList())
                     .entries();
             for (int i = 0; i < entries.size(); i++) {
-                Entry entry = TestCluster.throughTheLog(entries.get(i));
-                Request request = entry.batch().requests().getFirst();
+                LogEntry entry = TestCluster.throughTheLog(entries.get(i));
+                CommandRequest request = entry.batch().requests().getFirst();
                 long lastVersion = state.store().lastVersion();
                 int keys = state.keyCount();
                 Result result =
                         state.apply(entry, Schedule.index(i), EventSink.NONE).getFirst();
                 if (request.command() instanceof Command.IfLeader write) {
                     boolean leads = state.view(write.group())
-                            .flatMap(view -> LeadEligibility.leads(view.members()))
+                            .flatMap(view -> LeadEligibility.findLeader(view.members()))
                             .map(Member::leadOrder)
                             .equals(Optional.of(write.token()));
                     boolean changed = state.store().lastVersion() != lastVersion || state.keyCount() != keys;

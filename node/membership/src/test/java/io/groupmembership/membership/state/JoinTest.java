@@ -234,7 +234,7 @@ class JoinTest {
                 new NodeTable(),
                 new ChangeHistory(-1),
                 new KvStore(0),
-                MembershipState.Rules.USUAL));
+                MembershipState.Rules.DEFAULT));
         long last = old.in(PAYMENTS, agent("a", 1));
         long next = old.in(PAYMENTS, agent("b", 1));
         assertThat(last).isEqualTo(2L << 40);

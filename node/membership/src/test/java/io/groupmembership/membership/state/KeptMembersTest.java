@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.FormatLevel;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.state.KeptMembers.Kept;
+import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.membership.state.KeptMembers.KeptMember;
 import io.groupmembership.membership.state.KeptMembers.Status;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
@@ -42,7 +42,7 @@ class KeptMembersTest {
 
     private void crash() {
         Member member = cluster.state().member(PAYMENTS, "a").orElseThrow();
-        cluster.apply(new Command.Remove(List.of(new Command.Target(
+        cluster.apply(new Command.Remove(List.of(new Command.Removal(
                 PAYMENTS,
                 "a",
                 member.incarnation(),
@@ -51,28 +51,28 @@ class KeptMembersTest {
                 TestCluster.SILENCE))));
     }
 
-    private Kept kept() {
-        List<Kept> all = KeptMembers.list(cluster.state(), "", 10);
+    private KeptMember kept() {
+        List<KeptMember> all = KeptMembers.list(cluster.state(), "", 10);
         assertThat(all).hasSize(1);
         return all.getFirst();
     }
 
     private Status standing() {
-        return KeptMembers.standing(cluster.state(), kept());
+        return KeptMembers.status(cluster.state(), kept());
     }
 
     @Test
     void aKeptMemberThatCrashedIsRemovedAndComesBackUnchanged() {
         join(spec);
         cluster.apply(KeptMembers.keep(PAYMENTS, spec));
-        assertThat(standing()).isEqualTo(Status.IN);
+        assertThat(standing()).isEqualTo(Status.PRESENT);
 
         crash();
-        assertThat(standing()).isEqualTo(Status.OUT);
+        assertThat(standing()).isEqualTo(Status.AWAITED);
         assertThat(kept().group()).isEqualTo(PAYMENTS);
 
         join(kept().spec());
-        assertThat(standing()).isEqualTo(Status.IN);
+        assertThat(standing()).isEqualTo(Status.PRESENT);
         assertThat(cluster.state().member(PAYMENTS, "a").orElseThrow().spec()).isEqualTo(spec);
     }
 
@@ -96,7 +96,7 @@ class KeptMembersTest {
 
         cluster.apply(new Command.Leave(PAYMENTS, "a", OptionalLong.empty()));
 
-        assertThat(standing()).isEqualTo(Status.OVER);
+        assertThat(standing()).isEqualTo(Status.ENDED);
     }
 
     @Test
@@ -106,7 +106,7 @@ class KeptMembersTest {
 
         join(spec("a", "10.0.0.2:80"));
 
-        assertThat(standing()).isEqualTo(Status.OVER);
+        assertThat(standing()).isEqualTo(Status.ENDED);
     }
 
     @Test
@@ -126,8 +126,9 @@ class KeptMembersTest {
             cluster.apply(KeptMembers.keep(PAYMENTS, spec(id, "h:1")));
         }
 
-        List<Kept> first = KeptMembers.list(cluster.state(), "", 2);
-        List<Kept> rest = KeptMembers.list(cluster.state(), first.getLast().key(), 2);
+        List<KeptMember> first = KeptMembers.list(cluster.state(), "", 2);
+        List<KeptMember> rest =
+                KeptMembers.list(cluster.state(), first.getLast().key(), 2);
 
         assertThat(first).extracting(one -> one.spec().memberId()).containsExactly("a", "b");
         assertThat(rest).extracting(one -> one.spec().memberId()).containsExactly("c");
@@ -168,7 +169,7 @@ class KeptMembersTest {
     }
 
     private TestCluster restored() {
-        return new TestCluster(Restoration.of(cluster.state(), new UUID(9, 9), 1, 0));
+        return new TestCluster(BackupRestore.of(cluster.state(), new UUID(9, 9), 1, 0));
     }
 
     @Test
@@ -214,7 +215,7 @@ class KeptMembersTest {
         TestCluster restored = restored();
 
         assertThat(rejoin(restored).spec().metadata()).isEqualTo(CHANGED);
-        assertThat(restored.state().level()).isEqualTo(FormatLevel.AMENDMENTS);
+        assertThat(restored.state().level()).isEqualTo(FormatLevel.LEVEL_2);
         assertThat(restored.state().kv("_kept/default/payments/a").orElseThrow().value())
                 .isEqualTo(spec.withMetadata(CHANGED).packed());
     }
@@ -226,14 +227,14 @@ class KeptMembersTest {
         cluster.apply(new Command.Recover(1, 0, false));
 
         assertThat(rejoin(cluster).spec()).isEqualTo(spec);
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEASES);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_1);
     }
 
     @Test
     void belowTheLevelNoRuleTouchesAnEntry() {
         join(spec);
         cluster.apply(KeptMembers.keep(PAYMENTS, spec));
-        Kept before = kept();
+        KeptMember before = kept();
 
         change();
         crash();
@@ -289,7 +290,7 @@ class KeptMembersTest {
         cluster.apply(keeping(spec));
         cluster.apply(late);
 
-        assertThat(standing()).isEqualTo(Status.IN);
+        assertThat(standing()).isEqualTo(Status.PRESENT);
     }
 
     @Test

@@ -3,11 +3,11 @@ package io.groupmembership.membership.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.Result.Refused;
 import io.groupmembership.membership.Result.Written;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +77,7 @@ class LastingDrainTest {
 
     @Test
     void aDrainIsNotKeptForAGroupThatDoesNotExist() {
-        assertThat(cluster.state().resultIfUnchanged(new Request(Optional.empty(), keep("a"))))
+        assertThat(cluster.state().resultIfUnchanged(new CommandRequest(Optional.empty(), keep("a"))))
                 .contains(cluster.apply(keep("a")))
                 .contains(new Result.Refused(Result.Refusal.UNKNOWN_GROUP, 0));
     }
@@ -89,7 +89,7 @@ class LastingDrainTest {
             assertThat(joinsDrained(plain("a", "10.0.0.1:80"))).isFalse();
             cluster.apply(keep("a"));
             MembershipState backup = TestCluster.restore(cluster.snapshot());
-            assertThat(Restoration.of(backup, new UUID(3, 4), 1, 0).keptDrains(PAYMENTS, 10))
+            assertThat(BackupRestore.of(backup, new UUID(3, 4), 1, 0).keptDrains(PAYMENTS, 10))
                     .containsExactly("a");
 
             cluster.apply(delete);

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LeadEligibility;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Amended;
 import io.groupmembership.membership.state.MembershipState.Tables;
@@ -146,7 +146,7 @@ class LeadEligibilityTest {
 
     @Property
     void theLeadPassesOnOnlyWithALargerTokenAndOnceThePreviousLeaderKnows(@ForAll("schedules") Schedule schedule) {
-        assertThat(violation(schedule, MembershipState.Rules.USUAL)).isEmpty();
+        assertThat(violation(schedule, MembershipState.Rules.DEFAULT)).isEmpty();
     }
 
     /** A leader that is drained loses the lead at once, whatever its application believes. */
@@ -193,7 +193,7 @@ class LeadEligibilityTest {
         Map<GroupKey, Long> largest = new HashMap<>();
         MembershipState state = new MembershipState(TestCluster.ID, rules);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
+            LogEntry entry = schedule.entries().get(i);
             List<Result> ignored = state.apply(entry, Schedule.index(i), EventSink.NONE);
             for (GroupView.Summary group : state.groups()) {
                 Leader before = leaders.get(group.group());
@@ -209,7 +209,7 @@ class LeadEligibilityTest {
                 }
                 Optional<Member> former = before == null || before.equals(now)
                         ? Optional.empty()
-                        : state.living(group.group(), before.incarnation());
+                        : state.memberByIncarnation(group.group(), before.incarnation());
                 if (former.filter(member -> member.spec().mode() == HeartbeatMode.UDP
                                 && !givesBack(
                                         entry.batch().requests(),
@@ -224,7 +224,7 @@ class LeadEligibilityTest {
         return Optional.empty();
     }
 
-    private static boolean givesBack(List<Request> requests, Member member, long token) {
+    private static boolean givesBack(List<CommandRequest> requests, Member member, long token) {
         return requests.stream()
                 .anyMatch(request -> request.command() instanceof Command.Amend amend
                         && amend.memberId().equals(member.memberId())
@@ -236,7 +236,7 @@ class LeadEligibilityTest {
     void aStandbyLeadsWhileItIsNotReadyButNotWhileItIsDrained() {
         long first = cluster.in(PAYMENTS, agent("a", 1).standingBy());
         cluster.in(PAYMENTS, agent("b", 1).standingBy());
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.CONDITIONS);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_5);
         assertThat(leader()).isEqualTo("a");
         assertThat(amend("a", new Amendment.Ready(true), new Amendment.Ready(false))
                         .leading())
@@ -248,7 +248,7 @@ class LeadEligibilityTest {
         assertThat(amend("a", new Amendment.Drained(true)).leading().order()).isEqualTo(LeadEligibility.NEVER);
 
         MembershipState restored = TestCluster.restore(TestCluster.snapshot(cluster.state()));
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(cluster.state()));
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(cluster.state()));
         assertThat(restored.member(PAYMENTS, "a").orElseThrow().spec().standsBy())
                 .isTrue();
     }
@@ -256,7 +256,7 @@ class LeadEligibilityTest {
     @Test
     void aPodWithoutAnAgentNeverLeadsWhateverIsChanged() {
         cluster.in(PAYMENTS, TestCluster.plain("pod", "10.0.0.1:80").asPodWithoutAgent());
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.CONDITIONS);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_5);
 
         for (Amendment change : List.of(
                 new Amendment.Leads(true),
@@ -272,7 +272,7 @@ class LeadEligibilityTest {
         cluster.in(PAYMENTS, agent("a", 1));
         assertThat(leader()).isEqualTo("a");
         MembershipState restored = TestCluster.restore(TestCluster.snapshot(cluster.state()));
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(cluster.state()));
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(cluster.state()));
     }
 
     @Test
@@ -282,7 +282,7 @@ class LeadEligibilityTest {
         amend("a", new Amendment.Leads(false));
         amend("a", new Amendment.Leads(true));
         MembershipState restored = TestCluster.restore(TestCluster.snapshot(cluster.state()));
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(cluster.state()));
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(cluster.state()));
         assertThat(restored.view(PAYMENTS).flatMap(GroupView::leader)).contains("b");
         assertThat(Objects.requireNonNull(
                         restored.member(PAYMENTS, "a").orElseThrow().leading()))

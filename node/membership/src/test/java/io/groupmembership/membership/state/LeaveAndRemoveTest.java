@@ -8,7 +8,7 @@ import static io.groupmembership.membership.state.TestCluster.target;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Command.Target;
+import io.groupmembership.membership.Command.Removal;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -96,7 +96,7 @@ class LeaveAndRemoveTest {
         }
         cluster.joins(PAYMENTS, specs);
         cluster.in(PAYMENTS, agent("survivor", 1));
-        List<Target> targets = cluster.state().view(PAYMENTS).orElseThrow().members().stream()
+        List<Removal> targets = cluster.state().view(PAYMENTS).orElseThrow().members().stream()
                 .filter(member -> !member.memberId().equals("survivor"))
                 .map(member -> target(PAYMENTS, member))
                 .toList();
@@ -113,7 +113,7 @@ class LeaveAndRemoveTest {
     void aCutOverSeveralGroupsIsOneViewEach() {
         cluster.joins(PAYMENTS, agent("a", 1), agent("b", 1));
         cluster.joins(ORDERS, agent("a", 1), agent("b", 1));
-        List<Target> targets = new ArrayList<>();
+        List<Removal> targets = new ArrayList<>();
         for (String id : List.of("a", "b")) {
             targets.add(target(PAYMENTS, cluster.member(PAYMENTS, id)));
             targets.add(target(ORDERS, cluster.member(ORDERS, id)));
@@ -127,7 +127,7 @@ class LeaveAndRemoveTest {
     @Test
     void theSameTargetTwiceInACutCountsOnce() {
         cluster.in(PAYMENTS, agent("a", 1));
-        Target target = target(PAYMENTS, cluster.member(PAYMENTS, "a"));
+        Removal target = target(PAYMENTS, cluster.member(PAYMENTS, "a"));
         assertThat(cluster.apply(TestCluster.remove(target, target))).isEqualTo(new Result.Removed(1));
         assertThat(cluster.apply(TestCluster.remove(target))).isEqualTo(new Result.Removed(0));
         assertThat(cluster.view(PAYMENTS)).isEqualTo(2);
@@ -146,7 +146,7 @@ class LeaveAndRemoveTest {
 
     @Test
     void aCutWithoutAnyMatchMakesNoView() {
-        Target nobody = new Target(ORDERS, "x", 5, 1, LeaveReason.CRASHED, Evidence.NONE);
+        Removal nobody = new Removal(ORDERS, "x", 5, 1, LeaveReason.CRASHED, Evidence.NONE);
         assertThat(cluster.apply(TestCluster.remove(nobody))).isEqualTo(new Result.Removed(0));
         assertThat(cluster.changes).isEmpty();
         assertThat(cluster.state().groupCount()).isZero();

@@ -48,12 +48,12 @@ class MemberTableTest {
         List<Member> visited = new ArrayList<>();
         table.forEach(visited::add);
         assertThat(visited).containsExactlyElementsOf(model.values());
-        assertThat(LeadEligibility.leads(table.inOrder()))
+        assertThat(LeadEligibility.findLeader(table.inOrder()))
                 .isEqualTo(model.values().stream().findFirst());
         for (String id : ids) {
             Member expected = model.get(id);
             assertThat(table.find(id).orElse(null)).isSameAs(expected);
-            assertThat(table.sameId(TestCluster.agent(id, 9))).isSameAs(expected);
+            assertThat(table.findSameId(TestCluster.agent(id, 9))).isSameAs(expected);
             if (expected != null) {
                 assertThat(table.byIncarnation(expected.incarnation()).orElse(null))
                         .isSameAs(expected);

@@ -41,7 +41,7 @@ class MonitorAssignmentTest {
             Map<String, NodeRecord> heard = new HashMap<>();
             List<Result> ignored = state.apply(schedule.entries().get(i), Schedule.index(i), new EventSink() {
                 @Override
-                public void nodeChanged(NodeRecord node) {
+                public void onNodeChanged(NodeRecord node) {
                     heard.put(node.nodeId(), node);
                 }
             });
@@ -74,7 +74,7 @@ class MonitorAssignmentTest {
         TestCluster cluster = TestCluster.withNodes(nodes);
         for (int i = 0; i < members; i++) {
             long ignored = cluster.in(TestCluster.PAYMENTS, TestCluster.agent("m" + i, i));
-            int bound = MonitorAssignment.bound(i + 1, nodes);
+            int bound = MonitorAssignment.maxLoad(i + 1, nodes);
             assertThat(cluster.state().nodes()).allMatch(node -> node.members() <= bound);
         }
     }
@@ -127,7 +127,7 @@ class MonitorAssignmentTest {
 
         // Then
         slots(cluster.state()).forEach((incarnation, slot) -> assertThat(slot).isIn(before.get(incarnation), nodes));
-        int bound = MonitorAssignment.bound(cluster.state().memberCount(), nodes + 1);
+        int bound = MonitorAssignment.maxLoad(cluster.state().memberCount(), nodes + 1);
         assertThat(cluster.state().nodes().get(nodes).members()).isLessThanOrEqualTo(bound);
     }
 

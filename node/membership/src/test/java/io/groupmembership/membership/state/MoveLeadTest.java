@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.ChangeSummary;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.Term;
 import io.groupmembership.membership.availability.ScriptedProber;
 import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.protocol.LeadPriority;
@@ -32,7 +32,7 @@ class MoveLeadTest {
     private static final long SECOND = 1_000_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final LeadPlanner planner = new LeadPlanner(new ScriptedProber().heirCheck());
+    private final LeadPlanner planner = new LeadPlanner(new ScriptedProber().transfereeCheck());
     private long nowNanos = -7_000 * SECOND;
 
     private Member leader() {
@@ -49,7 +49,7 @@ class MoveLeadTest {
     }
 
     private void assertRefused(Command command, Refusal reason) {
-        assertThat(cluster.state().resultIfUnchanged(new Request(Optional.empty(), command)))
+        assertThat(cluster.state().resultIfUnchanged(new CommandRequest(Optional.empty(), command)))
                 .contains(cluster.apply(command))
                 .get()
                 .isInstanceOfSatisfying(
@@ -77,14 +77,14 @@ class MoveLeadTest {
         assertThat(cluster.member(PAYMENTS, "b").leadOrder()).isZero();
         assertThat(cluster.member(PAYMENTS, "c").leadOrder()).isGreaterThan(e);
         assertThat(cluster.member(PAYMENTS, "e").leadOrder()).isEqualTo(e);
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.SEAT_MOVES);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_8);
 
         amend("a", new Amendment.GivesUp(a));
         assertThat(leader().leadOrder()).isEqualTo(d);
         assertThat(cluster.member(PAYMENTS, "a").eligibility().yields()).isFalse();
         assertThat(cluster.state().terms(PAYMENTS).getFirst().end())
-                .extracting(Term.End::reason)
-                .isEqualTo(Happening.HANDED_OVER);
+                .extracting(LeaderTerm.End::reason)
+                .isEqualTo(MemberChangeType.HANDED_OVER);
         assertRefused(move, Refusal.NOT_LEADER);
     }
 

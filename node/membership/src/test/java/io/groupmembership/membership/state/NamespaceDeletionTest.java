@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KeyPosition;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.Result.Refused;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.api.Namespaces;
 import java.util.List;
 import java.util.OptionalLong;
@@ -32,7 +32,7 @@ class NamespaceDeletionTest {
     }
 
     private List<String> namespaces() {
-        return new NamespaceMeter(cluster.state())
+        return new NamespaceUsageReader(cluster.state())
                 .page("").namespaces().stream().map(Namespaces.Usage::namespace).toList();
     }
 
@@ -104,7 +104,7 @@ class NamespaceDeletionTest {
 
     @Test
     void oneCommandDeletesOnlySoManyKeys() {
-        IntStream.rangeClosed(0, NamespaceDeletion.STEP).forEach(i -> put("default/" + i));
+        IntStream.rangeClosed(0, NamespaceDeletion.MAX_PER_COMMAND).forEach(i -> put("default/" + i));
 
         delete(false);
         assertThat(cluster.state().keyCount()).isEqualTo(1);
@@ -115,7 +115,7 @@ class NamespaceDeletionTest {
     @Test
     void namespacesAreListedInPages() {
         IntStream.rangeClosed(1_000, 2_000).forEach(i -> put("n" + i + "/a"));
-        NamespaceMeter meter = new NamespaceMeter(cluster.state());
+        NamespaceUsageReader meter = new NamespaceUsageReader(cluster.state());
 
         assertThat(meter.page("").next()).isEqualTo("n1999");
         assertThat(meter.page("n1999")).isEqualTo(new Namespaces(List.of(meter.describe("n2000")), null));

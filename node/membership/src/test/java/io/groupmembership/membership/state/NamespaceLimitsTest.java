@@ -14,17 +14,17 @@ import static io.groupmembership.protocol.NamespaceLimit.SHARDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupPolicy.Seats;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.LimitSetting;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.Result.Refused;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.NamespaceLimits;
 import io.groupmembership.protocol.lease.Grant;
@@ -51,7 +51,7 @@ class NamespaceLimitsTest {
     private final TestCluster cluster = TestCluster.withNodes(3);
 
     private Result limit(String namespace, NamespaceLimit limit, long max) {
-        return cluster.apply(new Command.PutLimits(false, List.of(new LimitSetting(namespace, limit, max))));
+        return cluster.apply(new Command.PutLimits(false, List.of(new NamespaceLimitSetting(namespace, limit, max))));
     }
 
     /** An entry with this key counts 73 bytes and its value. */
@@ -61,8 +61,8 @@ class NamespaceLimitsTest {
 
     private Map<String, Long> used() {
         Map<String, Long> counted =
-                new NamespaceMeter(cluster.state()).describe(OURS).used();
-        assertThat(new NamespaceMeter(TestCluster.restore(cluster.snapshot()))
+                new NamespaceUsageReader(cluster.state()).describe(OURS).used();
+        assertThat(new NamespaceUsageReader(TestCluster.restore(cluster.snapshot()))
                         .describe(OURS)
                         .used())
                 .as("counted again from a snapshot")
@@ -82,7 +82,7 @@ class NamespaceLimitsTest {
         assertThat(used()).containsEntry("keyBytes", 100L);
         assertThat(cluster.apply(new Command.KvDelete("default/a", new KvCondition.Always())))
                 .isEqualTo(DONE);
-        assertThat(new NamespaceMeter(cluster.state()).hasData(OURS)).isFalse();
+        assertThat(new NamespaceUsageReader(cluster.state()).hasData(OURS)).isFalse();
     }
 
     @Test
@@ -153,7 +153,7 @@ class NamespaceLimitsTest {
         long a = cluster.in(PAYMENTS, current("a", 1));
         cluster.apply(new Command.PutShards(PAYMENTS, 8));
         cluster.apply(new Command.ReportShards(PAYMENTS, "a", a, 8, List.of()));
-        cluster.apply(new Command.MoveShards(PAYMENTS, List.of(new Command.Move(a, List.of(0)))));
+        cluster.apply(new Command.MoveShards(PAYMENTS, List.of(new Command.ShardMove(a, List.of(0)))));
         Grant grant = new Grant(0, cluster.state().lastIncarnation());
         cluster.apply(new Command.PutShards(PAYMENTS, 2));
 
@@ -209,25 +209,25 @@ class NamespaceLimitsTest {
 
     @Test
     void eachLimitIsTheNamespacesOwnOrElseTheDefault() {
-        limit(LimitSetting.DEFAULTS, MEMBERS, 1);
-        limit(LimitSetting.DEFAULTS, GROUPS, 2);
+        limit(NamespaceLimitSetting.DEFAULTS, MEMBERS, 1);
+        limit(NamespaceLimitSetting.DEFAULTS, GROUPS, 2);
         limit(OURS, MEMBERS, 5);
-        NamespaceMeter meter = new NamespaceMeter(cluster.state());
+        NamespaceUsageReader meter = new NamespaceUsageReader(cluster.state());
         assertThat(meter.describe(OURS).limits()).isEqualTo(Map.of("members", 5L, "groups", 2L));
 
-        limit(OURS, MEMBERS, LimitSetting.NONE);
+        limit(OURS, MEMBERS, NamespaceLimitSetting.NONE);
         assertThat(meter.describe(OURS).limits()).isEqualTo(Map.of("members", 1L, "groups", 2L));
     }
 
     @Test
     void limitsThatAreSetAsAWholeReplaceAllOthersAndSurviveASnapshotAndARestore() {
         limit("other", GROUPS, 1);
-        cluster.apply(new Command.PutLimits(true, List.of(new LimitSetting(OURS, MEMBERS, 5))));
+        cluster.apply(new Command.PutLimits(true, List.of(new NamespaceLimitSetting(OURS, MEMBERS, 5))));
         cluster.restart();
 
         assertThat(limit(OURS, MEMBERS, 6)).isEqualTo(new Refused(Refusal.LIMITS_MANAGED, 0));
-        MembershipState restored = Restoration.of(TestCluster.restore(cluster.snapshot()), new UUID(3, 4), 1, 0);
-        assertThat(new NamespaceMeter(restored).limits())
+        MembershipState restored = BackupRestore.of(TestCluster.restore(cluster.snapshot()), new UUID(3, 4), 1, 0);
+        assertThat(new NamespaceUsageReader(restored).limits())
                 .isEqualTo(new NamespaceLimits(false, Map.of(), Map.of(OURS, Map.of("members", 5L))));
 
         cluster.apply(new Command.PutLimits(true, List.of()));
@@ -239,20 +239,20 @@ class NamespaceLimitsTest {
         cluster.apply(new Command.PutLimits(
                 false,
                 IntStream.range(0, NamespaceLimit.MAX_NAMESPACES)
-                        .mapToObj(i -> new LimitSetting("n" + i, GROUPS, 1))
+                        .mapToObj(i -> new NamespaceLimitSetting("n" + i, GROUPS, 1))
                         .toList()));
 
         assertThat(limit(OURS, GROUPS, 1)).isEqualTo(new Refused(Refusal.TOO_MANY_LIMITS, 1_000));
-        assertThat(limit(LimitSetting.DEFAULTS, GROUPS, 1)).isEqualTo(DONE);
+        assertThat(limit(NamespaceLimitSetting.DEFAULTS, GROUPS, 1)).isEqualTo(DONE);
     }
 
     @Test
     void removingNoLimitsNeedsNoEntryAndSoNoFormatLevel() {
         Command none = new Command.PutLimits(true, List.of());
 
-        assertThat(cluster.state().resultIfUnchanged(new Request(Optional.empty(), none)))
+        assertThat(cluster.state().resultIfUnchanged(new CommandRequest(Optional.empty(), none)))
                 .contains(DONE);
-        assertThat(FormatLevel.of(none)).isEqualTo(FormatLevel.SEAT_MOVES);
+        assertThat(FormatLevel.of(none)).isEqualTo(FormatLevel.LEVEL_8);
     }
 
     @Provide
@@ -264,7 +264,7 @@ class NamespaceLimitsTest {
     void theCountsDependOnTheStateAndNotOnItsPast(@ForAll("schedules") Schedule schedule) {
         MembershipState state = schedule.play(EventSink.NONE);
 
-        assertThat(new NamespaceMeter(state).page(""))
-                .isEqualTo(new NamespaceMeter(TestCluster.restore(TestCluster.snapshot(state))).page(""));
+        assertThat(new NamespaceUsageReader(state).page(""))
+                .isEqualTo(new NamespaceUsageReader(TestCluster.restore(TestCluster.snapshot(state))).page(""));
     }
 }

@@ -114,11 +114,11 @@ class RevocationTest {
     void revokingTwiceIsTheSameAsRevokingOnce() {
         long incarnation = cluster.in(PAYMENTS, agent("a", 1));
         cluster.apply(TestCluster.revoke(PAYMENTS, "a"));
-        Facts before = Facts.of(cluster.state());
+        ObservableState before = ObservableState.of(cluster.state());
         assertThat(cluster.apply(TestCluster.revoke(PAYMENTS, "a", incarnation)))
                 .isEqualTo(new Revoked(incarnation));
         assertThat(cluster.apply(TestCluster.leave(PAYMENTS, "a"))).isEqualTo(new Revoked(incarnation));
-        assertThat(Facts.of(cluster.state())).isEqualTo(before);
+        assertThat(ObservableState.of(cluster.state())).isEqualTo(before);
         assertThat(cluster.revoked).hasSize(1);
     }
 
@@ -183,11 +183,11 @@ class RevocationTest {
         assertThat(cluster.apply(withdraw(3))).isEqualTo(new Result.Done());
         long incarnation = cluster.in(PAYMENTS, agent("a", 1));
         cluster.replace(PAYMENTS, agent("a", 2), incarnation);
-        Facts before = Facts.of(cluster.state());
+        ObservableState before = ObservableState.of(cluster.state());
         assertThat(cluster.apply(withdraw(3))).isEqualTo(new Result.Done());
         assertThat(cluster.apply(new Command.Withdraw(PAYMENTS, "b", new UUID(7, 1))))
                 .isEqualTo(new Result.Done());
-        assertThat(Facts.of(cluster.state())).isEqualTo(before);
+        assertThat(ObservableState.of(cluster.state())).isEqualTo(before);
     }
 
     private static Command withdraw(long instance) {
@@ -332,7 +332,7 @@ class RevocationTest {
         long incarnation = cluster.in(PAYMENTS, agent("a", 1));
         cluster.replace(PAYMENTS, agent("a", 2), incarnation);
         Command.Remove once = cluster.ended(PAYMENTS, "a");
-        Command.Target target = once.targets().getFirst();
+        Command.Removal target = once.targets().getFirst();
         assertThat(cluster.apply(TestCluster.remove(target, target))).isEqualTo(new Removed(1));
         assertThat(cluster.apply(once)).isEqualTo(new Removed(0));
         assertThat(cluster.member(PAYMENTS, "a").spec()).isEqualTo(agent("a", 2));

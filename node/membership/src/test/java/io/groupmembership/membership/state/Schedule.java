@@ -3,22 +3,22 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
-import io.groupmembership.membership.Command.Target;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.Command.Removal;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.LeaveReason;
-import io.groupmembership.membership.LimitSetting;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.NamespaceLimit;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import net.jqwik.api.Arbitrary;
  * A random log of a small cluster: few groups, ids, instances and keys, so that everything collides with everything.
  * Each entry is drawn from one number and from the state that it meets: half of what it names is there, half is not.
  */
-record Schedule(List<Entry> entries) {
+record Schedule(List<LogEntry> entries) {
     /** Log entries that are not ours lie between those that are. */
     static final int INDEX_STEP = 100;
 
@@ -53,13 +53,13 @@ record Schedule(List<Entry> entries) {
     }
 
     static Schedule ofSingleCommands(List<Long> seeds) {
-        return new Drawer(1).draw(seeds);
+        return new Generator(1).draw(seeds);
     }
 
     /** The same log without its deletions of groups. */
     Schedule withoutDeletions() {
         return new Schedule(entries.stream()
-                .map(entry -> new Entry(
+                .map(entry -> new LogEntry(
                         entry.leader(),
                         entry.leaderMillis(),
                         new Batch(
@@ -74,7 +74,7 @@ record Schedule(List<Entry> entries) {
     }
 
     static Schedule of(List<Long> seeds) {
-        return new Drawer(4).draw(seeds);
+        return new Generator(4).draw(seeds);
     }
 
     private static Arbitrary<Schedule> of(int most, int mostRequests) {
@@ -84,7 +84,7 @@ record Schedule(List<Entry> entries) {
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(most)
-                .map(seeds -> new Drawer(mostRequests).draw(seeds));
+                .map(seeds -> new Generator(mostRequests).draw(seeds));
     }
 
     static long index(int entry) {
@@ -108,32 +108,32 @@ record Schedule(List<Entry> entries) {
     }
 
     /** Draws entries, and applies them to know what the next may name. */
-    private static final class Drawer {
+    private static final class Generator {
         private final int mostRequests;
         private final MembershipState state = new MembershipState(TestCluster.ID);
         private final Map<Long, Long> sequences = new HashMap<>();
-        private final List<Request> keyed = new ArrayList<>();
+        private final List<CommandRequest> keyed = new ArrayList<>();
         private long lastKey;
 
-        Drawer(int mostRequests) {
+        Generator(int mostRequests) {
             this.mostRequests = mostRequests;
         }
 
         Schedule draw(List<Long> seeds) {
-            List<Entry> entries = new ArrayList<>();
+            List<LogEntry> entries = new ArrayList<>();
             for (long seed : seeds) {
                 RandomGenerator random = new SplittableRandom(seed);
                 long origin = 1L + random.nextInt(ORIGINS);
                 long sequence = sequences.merge(origin, 1L, Long::sum);
                 long lowestPending = Math.max(1, sequence - random.nextInt(4));
-                List<Request> requests = new ArrayList<>();
+                List<CommandRequest> requests = new ArrayList<>();
                 for (int left = 1 + random.nextInt(mostRequests); left > 0; left--) {
                     requests.add(request(random));
                 }
                 if (random.nextInt(20) == 0 && mostRequests > 1) {
                     requests.clear();
                 }
-                Entry entry = new Entry(
+                LogEntry entry = new LogEntry(
                         "node-" + random.nextInt(4),
                         random.nextInt(1_000_000),
                         new Batch(origin, sequence, lowestPending, List.copyOf(requests)));
@@ -143,17 +143,17 @@ record Schedule(List<Entry> entries) {
             return new Schedule(List.copyOf(entries));
         }
 
-        private Request request(RandomGenerator random) {
+        private CommandRequest request(RandomGenerator random) {
             if (!keyed.isEmpty() && random.nextInt(10) == 0) {
                 return keyed.get(random.nextInt(keyed.size()));
             }
             Command command = command(random);
             if (random.nextInt(3) != 0) {
-                return new Request(Optional.empty(), command);
+                return new CommandRequest(Optional.empty(), command);
             }
             long key = random.nextInt(8) == 0 ? random.nextLong(lastKey + 1) : ++lastKey;
-            Request request =
-                    new Request(Optional.of(new Request.IdempotencyKey(key, -key, random.nextInt())), command);
+            CommandRequest request = new CommandRequest(
+                    Optional.of(new CommandRequest.IdempotencyKey(key, -key, random.nextInt())), command);
             keyed.add(request);
             return request;
         }
@@ -187,7 +187,7 @@ record Schedule(List<Entry> entries) {
                         ? new Command.Leave(group, id, incarnation)
                         : new Command.Revoke(group, id, incarnation);
             } else if (dice < 61) {
-                List<Target> targets = new ArrayList<>();
+                List<Removal> targets = new ArrayList<>();
                 for (int left = random.nextInt(4); left >= 0; left--) {
                     targets.add(target(random));
                 }
@@ -249,15 +249,16 @@ record Schedule(List<Entry> entries) {
             long max = random.nextInt(-1, limit == NamespaceLimit.KEY_BYTES ? 200 : 5);
             return random.nextBoolean()
                     ? new Command.DeleteNamespace(namespace, random.nextBoolean())
-                    : new Command.PutLimits(random.nextBoolean(), List.of(new LimitSetting(namespace, limit, max)));
+                    : new Command.PutLimits(
+                            random.nextBoolean(), List.of(new NamespaceLimitSetting(namespace, limit, max)));
         }
 
         private Command ofKeeping(RandomGenerator random) {
-            List<KeptMembers.Kept> kept = KeptMembers.list(state, "", 100);
+            List<KeptMembers.KeptMember> kept = KeptMembers.list(state, "", 100);
             if (kept.isEmpty() || random.nextInt(3) == 0) {
                 return new Command.DeleteGroup(group(random));
             }
-            KeptMembers.Kept one = kept.get(random.nextInt(kept.size()));
+            KeptMembers.KeptMember one = kept.get(random.nextInt(kept.size()));
             return new Command.Rejoin(one.group(), one.spec());
         }
 
@@ -294,7 +295,7 @@ record Schedule(List<Entry> entries) {
         }
 
         private Command.Assignment assignment(RandomGenerator random) {
-            Target meant = target(random);
+            Removal meant = target(random);
             return new Command.Assignment(
                     meant.group(),
                     meant.memberId(),
@@ -341,11 +342,11 @@ record Schedule(List<Entry> entries) {
             };
         }
 
-        private Target target(RandomGenerator random) {
+        private Removal target(RandomGenerator random) {
             GroupKey group = group(random);
             String id = id(random);
             Member member = member(group, id).orElse(new Member(TestCluster.agent(id, 1), 3, 1, 0, null));
-            return new Target(
+            return new Removal(
                     group,
                     id,
                     member.incarnation() - (random.nextInt(8) == 0 ? 1 : 0),

@@ -45,10 +45,10 @@ class ScheduleTest {
     private static void play(Schedule schedule, EnumSet<Reached> reached) {
         MembershipState state = new MembershipState(TestCluster.ID);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Facts before = Facts.of(state);
+            ObservableState before = ObservableState.of(state);
             List<Result> ignored = state.apply(schedule.entries().get(i), Schedule.index(i), new EventSink() {
                 @Override
-                public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+                public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
                     if (member.revocation() != null) {
                         reached.add(Reached.REVOKED_WITH_ANOTHER_MONITOR);
                     }
@@ -58,7 +58,7 @@ class ScheduleTest {
                 }
 
                 @Override
-                public void ticked(String nodeId, long nonce) {
+                public void onBeatApplied(String nodeId, long nonce) {
                     compare(nodeId);
                 }
 

@@ -36,7 +36,7 @@ class SeatsTest {
     }
 
     private void condemn(long incarnation) {
-        cluster.apply(new Command.Condemn(List.of(new Command.Condemned(PAYMENTS, "a", incarnation))));
+        cluster.apply(new Command.RevokeSuspected(List.of(new Command.SuspectedMember(PAYMENTS, "a", incarnation))));
     }
 
     @Test
@@ -55,7 +55,7 @@ class SeatsTest {
     void aCurrentAgentAloneDoesNotRaiseTheLevel() {
         cluster.in(PAYMENTS, current("a", 1));
 
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEASES);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_1);
         assertThat(member().hasSeats()).isFalse();
     }
 
@@ -132,7 +132,7 @@ class SeatsTest {
 
     @Test
     void membersThatAlsoWorkWithOneSeatLeaveAReserveAlsoAfterARestart() {
-        cluster.apply(FormatLevel.SEAT_MOVES.raisingCommand());
+        cluster.apply(FormatLevel.LEVEL_8.raisingCommand());
         cluster.restart();
         fillWithMembersThatAlsoWorkWithOneSeat();
         assertThat(cluster.member(ORDERS, "o1499").hasSeats()).isTrue();
@@ -147,7 +147,7 @@ class SeatsTest {
 
     @Test
     void thereIsNoReserveAtALevelThatOlderNodesKnow() {
-        cluster.apply(FormatLevel.SHARDS.raisingCommand());
+        cluster.apply(FormatLevel.LEVEL_7.raisingCommand());
 
         fillWithMembersThatAlsoWorkWithOneSeat();
 
@@ -202,7 +202,7 @@ class SeatsTest {
         assertThat(cluster.apply(new Command.MoveSeats(List.of()))).isEqualTo(new Result.Done());
         cluster.restart();
 
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.SEAT_MOVES);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_8);
         assertThat(member()).isEqualTo(before);
     }
 

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.availability.ScriptedProber;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
@@ -35,7 +35,7 @@ class ShardsTest {
     private static final long SECOND = 1_000_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final ShardPlanner planner = new ShardPlanner(new ScriptedProber().heirCheck());
+    private final ShardPlanner planner = new ShardPlanner(new ScriptedProber().transfereeCheck());
     private final Deque<String> takers = new ArrayDeque<>();
     private long nowNanos;
     private int joins;
@@ -85,7 +85,7 @@ class ShardsTest {
     }
 
     private boolean plan() {
-        List<Command.Move> plan = planner.plan(map(), nowNanos);
+        List<Command.ShardMove> plan = planner.plan(map(), nowNanos);
         moves += plan.stream().mapToInt(move -> move.shards().size()).sum();
         cluster.apply(new Command.MoveShards(PAYMENTS, plan));
         return !plan.isEmpty();
@@ -107,7 +107,7 @@ class ShardsTest {
         assertThat(list("m1").failures()).as("below level 8").isNull();
         List<ShardFailure> failures = List.of(new ShardFailure(1, 255, false), new ShardFailure(9, 0, true));
         long incarnation = cluster.member(PAYMENTS, "m1").incarnation();
-        StateSize before = new StateMeter(cluster.state(), 3).size();
+        StateSize before = new StateSizeEstimator(cluster.state(), 3).size();
 
         cluster.apply(new Command.ReportShards(PAYMENTS, "m1", incarnation, 2, List.of(), Optional.of(failures)));
         report("m1", 2, List.of());
@@ -118,7 +118,7 @@ class ShardsTest {
                         .failures())
                 .isEqualTo(failures);
         assertThat(table().failing()).isEqualTo("1 shard keeps failing: shard 1 on m1 with exit code 255");
-        assertThat(new StateMeter(cluster.state(), 3).size()).isNotEqualTo(before);
+        assertThat(new StateSizeEstimator(cluster.state(), 3).size()).isNotEqualTo(before);
         leave();
         join();
         assertThat(table().failing()).isNull();
@@ -231,14 +231,14 @@ class ShardsTest {
         settled(2, 9);
         cluster.apply(new Command.MoveShards(
                 PAYMENTS,
-                List.of(new Command.Move(cluster.member(PAYMENTS, "m2").incarnation(), List.of(0)))));
+                List.of(new Command.ShardMove(cluster.member(PAYMENTS, "m2").incarnation(), List.of(0)))));
         ShardList before = list("m1");
         assertThat(before.recalled()).hasSize(1);
 
         cluster.restart();
         assertThat(list("m1")).isEqualTo(before);
 
-        ShardSummary restored = Restoration.of(cluster.state(), new UUID(3, 4), 1, 0)
+        ShardSummary restored = BackupRestore.of(cluster.state(), new UUID(3, 4), 1, 0)
                 .shardSummary(PAYMENTS)
                 .orElseThrow();
         assertThat(List.of(restored.count(), restored.owned())).containsExactly(9, 0);

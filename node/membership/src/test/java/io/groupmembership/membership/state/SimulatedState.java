@@ -9,7 +9,7 @@ import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.state.MembershipState.Applying;
+import io.groupmembership.membership.state.MembershipState.ApplyContext;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -70,12 +70,12 @@ public final class SimulatedState {
         }
 
         /** Which rule about shards is broken. */
-        default ShardMistake shardMistake() {
-            return ShardMistake.NONE;
+        default ShardRuleMutation shardMistake() {
+            return ShardRuleMutation.NONE;
         }
 
-        default LeadMistake leadMistake() {
-            return LeadMistake.NONE;
+        default LeadRuleMutation leadMistake() {
+            return LeadRuleMutation.NONE;
         }
 
         /** Changes the member whose seats have just moved. */
@@ -89,11 +89,11 @@ public final class SimulatedState {
                 tables -> new MutantMembers(tables, mutation),
                 tables -> new NodeRules(tables) {
                     @Override
-                    void booted(NodeRecord node, Applying applying) {
+                    void onRestart(NodeRecord node, ApplyContext context) {
                         if (mutation.bootKeepsEpoch()) {
                             tables.nodes().put(node);
                         } else {
-                            super.booted(node, applying);
+                            super.onRestart(node, context);
                         }
                     }
 
@@ -110,15 +110,15 @@ public final class SimulatedState {
                     }
 
                     @Override
-                    Result nodeUp(Command.NodeUp up, Applying applying) {
-                        Result result = super.nodeUp(up, applying);
+                    Result nodeUp(Command.NodeUp up, ApplyContext context) {
+                        Result result = super.nodeUp(up, context);
                         if (mutation.registeringRevives()) {
                             tables.nodes()
                                     .find(up.nodeId())
                                     .ifPresent(node -> tick(
                                             new Command.Tick(List.of(
                                                     new Command.Beat(node.nodeId(), node.bootId(), 0, Long.MAX_VALUE))),
-                                            applying));
+                                            context));
                         }
                         return result;
                     }
@@ -138,7 +138,7 @@ public final class SimulatedState {
         }
 
         @Override
-        Result revoke(Member member, Revocation why, NextView next) {
+        Result revoke(Member member, Revocation why, ViewBuilder next) {
             if (!mutation.endsAtOnce()) {
                 return super.revoke(member, why, next);
             }
@@ -148,21 +148,21 @@ public final class SimulatedState {
         }
 
         @Override
-        Result condemn(Command.Condemn condemn, Applying applying) {
+        Result revokeSuspected(Command.RevokeSuspected condemn, ApplyContext context) {
             isCondemning = true;
-            Result result = super.condemn(condemn, applying);
+            Result result = super.revokeSuspected(condemn, context);
             isCondemning = false;
             return result;
         }
 
         @Override
-        boolean mayCondemn(Member member) {
-            return super.mayCondemn(member) || (mutation.condemnDropsSuccessor() && member.hasSeats());
+        boolean mayRevokeSuspected(Member member) {
+            return super.mayRevokeSuspected(member) || (mutation.condemnDropsSuccessor() && member.hasSeats());
         }
 
         @Override
-        boolean isPresentToken(long token, LeadEligibility leading) {
-            return mutation.givingUpIgnoresToken() || super.isPresentToken(token, leading);
+        boolean isCurrentToken(long token, LeadEligibility leading) {
+            return mutation.givingUpIgnoresToken() || super.isCurrentToken(token, leading);
         }
 
         @Override
@@ -171,14 +171,14 @@ public final class SimulatedState {
         }
 
         @Override
-        boolean isMeant(Member member, OptionalLong incarnation) {
+        boolean matches(Member member, OptionalLong incarnation) {
             return mutation.leaveIgnoresIncarnation()
                     || (isCondemning && mutation.condemnIgnoresIncarnation())
-                    || super.isMeant(member, incarnation);
+                    || super.matches(member, incarnation);
         }
 
         @Override
-        boolean isMeant(Member member, Command.Target target) {
+        boolean matches(Member member, Command.Removal target) {
             return (mutation.removeIgnoresIncarnation() || member.incarnation() == target.incarnation())
                     && (mutation.removeIgnoresEpoch() || member.assignmentEpoch() == target.assignmentEpoch());
         }
@@ -191,7 +191,7 @@ public final class SimulatedState {
     public static byte[] snapshot(MembershipState state) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            Snapshot.write(state, out);
+            SnapshotCodec.write(state, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -200,7 +200,7 @@ public final class SimulatedState {
 
     public static MembershipState restore(byte[] snapshot, UUID clusterId, Mutation mutation) {
         try {
-            return Snapshot.read(new ByteArrayInputStream(snapshot), snapshot.length, clusterId, rules(mutation));
+            return SnapshotCodec.read(new ByteArrayInputStream(snapshot), snapshot.length, clusterId, rules(mutation));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

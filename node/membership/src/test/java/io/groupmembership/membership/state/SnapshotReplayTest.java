@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ class SnapshotReplayTest {
             List<Result> ignored = second.apply(schedule.entries().get(i), Schedule.index(i), EventSink.NONE);
         }
         assertThat(TestCluster.snapshot(second)).isEqualTo(TestCluster.snapshot(first));
-        assertThat(Facts.of(second)).isEqualTo(Facts.of(first));
+        assertThat(ObservableState.of(second)).isEqualTo(ObservableState.of(first));
     }
 
     @Property
@@ -55,14 +55,14 @@ class SnapshotReplayTest {
             if (i == cut) {
                 restored = TestCluster.restore(TestCluster.snapshot(restored));
             }
-            Entry entry = TestCluster.throughTheLog(schedule.entries().get(i));
+            LogEntry entry = TestCluster.throughTheLog(schedule.entries().get(i));
             resultsOfWhole.add(whole.apply(entry, Schedule.index(i), EventSink.NONE));
             resultsOfRestored.add(restored.apply(entry, Schedule.index(i), EventSink.NONE));
         }
 
         // Then
         assertThat(resultsOfRestored).isEqualTo(resultsOfWhole);
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(whole));
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(whole));
         assertThat(TestCluster.snapshot(restored)).isEqualTo(TestCluster.snapshot(whole));
     }
 
@@ -70,7 +70,7 @@ class SnapshotReplayTest {
     void aRestoredSnapshotEqualsTheOriginalState(@ForAll("schedules") Schedule schedule) {
         MembershipState state = schedule.play(EventSink.NONE);
         MembershipState restored = TestCluster.restore(TestCluster.snapshot(state));
-        assertThat(Facts.of(restored)).isEqualTo(Facts.of(state));
+        assertThat(ObservableState.of(restored)).isEqualTo(ObservableState.of(state));
         assertThat(restored.memberCount()).isEqualTo(state.memberCount());
         assertThat(restored.appliedIndex()).isEqualTo(state.appliedIndex());
         assertThat(restored.history().forgottenUpTo()).isEqualTo(state.history().forgottenUpTo());
@@ -85,16 +85,17 @@ class SnapshotReplayTest {
         TestCluster restored = TestCluster.withNodes(3);
         for (int round = 0; round < 100; round++) {
             // Given: a thousand come and the thousand of before are cut off, each by a keyed request of a new node
-            List<Request> requests = new ArrayList<>();
+            List<CommandRequest> requests = new ArrayList<>();
             MemberSpec[] comers = new MemberSpec[1_000];
             for (int i = 0; i < comers.length; i++) {
                 comers[i] = TestCluster.agent("member-" + round + "-" + i, i);
             }
             requests.add(keyed(2L * round, TestCluster.joinCommand(TestCluster.PAYMENTS, comers)));
             if (round > 0) {
-                List<Command.Target> targets = whole.state().view(TestCluster.PAYMENTS).orElseThrow().members().stream()
-                        .map(member -> TestCluster.target(TestCluster.PAYMENTS, member))
-                        .toList();
+                List<Command.Removal> targets =
+                        whole.state().view(TestCluster.PAYMENTS).orElseThrow().members().stream()
+                                .map(member -> TestCluster.target(TestCluster.PAYMENTS, member))
+                                .toList();
                 requests.add(keyed(2L * round + 1, new Command.Remove(targets)));
             }
             Batch batch = new Batch(1_000L + round, 1, 1, requests);
@@ -106,13 +107,13 @@ class SnapshotReplayTest {
             assertThat(restored.apply(batch)).isEqualTo(whole.apply(batch));
         }
         assertThat(whole.state().removalRecords().all()).hasSize(RemovalRecords.MAX_RECORDS);
-        assertThat(whole.state().batchResults().all()).hasSize(BatchResults.MAX_ORIGINS);
+        assertThat(whole.state().batchResults().all()).hasSize(BatchResultCache.MAX_ORIGINS);
         assertThat(whole.state().history().forgottenUpTo()).isPositive();
         assertThat(whole.state().requestResults().all()).hasSizeLessThan(150);
         assertThat(Arrays.equals(restored.snapshot(), whole.snapshot())).isTrue();
     }
 
-    private static Request keyed(long key, Command command) {
-        return new Request(Optional.of(new Request.IdempotencyKey(key, key, key)), command);
+    private static CommandRequest keyed(long key, Command command) {
+        return new CommandRequest(Optional.of(new CommandRequest.IdempotencyKey(key, key, key)), command);
     }
 }

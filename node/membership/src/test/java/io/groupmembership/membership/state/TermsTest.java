@@ -11,8 +11,8 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Term;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class TermsTest {
     private final TestCluster cluster = TestCluster.withNodes(3);
 
     private void atLevel8() {
-        cluster.apply(FormatLevel.SEAT_MOVES.raisingCommand());
+        cluster.apply(FormatLevel.LEVEL_8.raisingCommand());
     }
 
     private void amend(String memberId, Amendment amendment) {
@@ -62,7 +62,10 @@ class TermsTest {
         threeLeaders();
 
         assertThat(terms(cluster.state())).containsExactly("a 100-200 drained", "b 200-300 crashed", "a 400");
-        assertThat(cluster.state().terms(PAYMENTS)).map(Term::token).isSorted().doesNotHaveDuplicates();
+        assertThat(cluster.state().terms(PAYMENTS))
+                .map(LeaderTerm::token)
+                .isSorted()
+                .doesNotHaveDuplicates();
     }
 
     @Test
@@ -93,14 +96,14 @@ class TermsTest {
     @Test
     void theRecordBeginsAtLevel8AndNeverRaisesTheLevel() {
         cluster.at(100).in(PAYMENTS, agent("a", 1));
-        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEASES);
+        assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_1);
         assertThat(terms(cluster.state())).isEmpty();
 
         cluster.at(500);
         atLevel8();
 
         assertThat(terms(cluster.state())).containsExactly("a 500");
-        assertThat(cluster.state().terms(PAYMENTS).getFirst().view()).isEqualTo(Term.EARLIER);
+        assertThat(cluster.state().terms(PAYMENTS).getFirst().view()).isEqualTo(LeaderTerm.EARLIER);
     }
 
     @Test
@@ -117,14 +120,14 @@ class TermsTest {
     void theRecordSurvivesASnapshotAndARestore() throws IOException {
         threeLeaders();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        Snapshot.write(cluster.state(), bytes);
+        SnapshotCodec.write(cluster.state(), bytes);
 
         MembershipState read =
-                Snapshot.read(new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), TestCluster.ID);
+                SnapshotCodec.read(new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), TestCluster.ID);
 
         assertThat(read.terms(PAYMENTS)).isEqualTo(cluster.state().terms(PAYMENTS));
         assertThat(read.latestChanges(10)).isEqualTo(cluster.changes);
-        assertThat(terms(Restoration.of(read, new UUID(3, 4), 1, 900)))
+        assertThat(terms(BackupRestore.of(read, new UUID(3, 4), 1, 900)))
                 .endsWith("b 200-300 crashed", "a 400-900 restored");
     }
 
@@ -156,7 +159,7 @@ class TermsTest {
                 .mapToObj(i -> new GroupKey("default", "g" + i))
                 .toList();
         IntStream.range(0, 1_100).forEach(_ -> leadOnce(busy.getFirst()));
-        assertThat(cluster.state().terms(busy.getFirst())).hasSize(TermTable.MAX_OF_A_GROUP);
+        assertThat(cluster.state().terms(busy.getFirst())).hasSize(TermTable.MAX_PER_GROUP);
 
         IntStream.range(0, 900).forEach(_ -> busy.forEach(this::leadOnce));
 

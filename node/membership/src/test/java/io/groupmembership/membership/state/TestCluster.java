@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
-import io.groupmembership.membership.Command.Target;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.Command.Removal;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.format.EntryCodec;
@@ -44,7 +44,7 @@ public final class TestCluster implements EventSink {
     public static final Evidence SILENCE =
             new Evidence(15_010, List.of(new Evidence.Probe("node-2", "udp", "no answer")), Map.of("lateMillis", 3L));
 
-    final List<ViewChange> changes = new ArrayList<>();
+    public final List<ViewChange> changes = new ArrayList<>();
     final List<Member> assigned = new ArrayList<>();
     final List<Member> revoked = new ArrayList<>();
     final List<Member> gone = new ArrayList<>();
@@ -85,32 +85,33 @@ public final class TestCluster implements EventSink {
     // ---- applying
 
     public Result apply(Command command) {
-        return apply(new Request(Optional.empty(), command)).getFirst();
+        return apply(new CommandRequest(Optional.empty(), command)).getFirst();
     }
 
     Result applyKeyed(long key, long fingerprint, Command command) {
-        return apply(new Request(Optional.of(new Request.IdempotencyKey(key, ~key, fingerprint)), command))
+        return apply(new CommandRequest(
+                        Optional.of(new CommandRequest.IdempotencyKey(key, ~key, fingerprint)), command))
                 .getFirst();
     }
 
-    List<Result> apply(Request... requests) {
+    public List<Result> apply(CommandRequest... requests) {
         sequence++;
         return apply(new Batch(origin, sequence, sequence, Arrays.asList(requests)));
     }
 
     List<Result> apply(Batch batch) {
-        return apply(new Entry("node-1", clockMillis, batch), state.appliedIndex() + 1);
+        return apply(new LogEntry("node-1", clockMillis, batch), state.appliedIndex() + 1);
     }
 
-    List<Result> apply(Entry entry, long logIndex) {
+    List<Result> apply(LogEntry entry, long logIndex) {
         return state.apply(throughTheLog(entry), logIndex, this);
     }
 
-    static Entry throughTheLog(Entry entry) {
+    static LogEntry throughTheLog(LogEntry entry) {
         return EntryCodec.decode(bytes(entry));
     }
 
-    static byte[] bytes(Entry entry) {
+    static byte[] bytes(LogEntry entry) {
         byte[] stamp = EntryCodec.stamp(entry.leader(), entry.leaderMillis());
         byte[] batch = EntryCodec.encode(entry.batch());
         byte[] both = Arrays.copyOf(stamp, stamp.length + batch.length);
@@ -200,16 +201,16 @@ public final class TestCluster implements EventSink {
     public Command.Remove ended(GroupKey group, String memberId) {
         Member member = member(group, memberId);
         Revocation revocation = Objects.requireNonNull(member.revocation());
-        return remove(new Target(
+        return remove(new Removal(
                 group, memberId, member.incarnation(), member.assignmentEpoch(), revocation.reason(), Evidence.NONE));
     }
 
-    public static Command.Remove remove(Target... targets) {
+    public static Command.Remove remove(Removal... targets) {
         return new Command.Remove(Arrays.asList(targets));
     }
 
-    public static Target target(GroupKey group, Member member) {
-        return new Target(
+    public static Removal target(GroupKey group, Member member) {
+        return new Removal(
                 group, member.memberId(), member.incarnation(), member.assignmentEpoch(), LeaveReason.CRASHED, SILENCE);
     }
 
@@ -275,7 +276,7 @@ public final class TestCluster implements EventSink {
     static byte[] snapshot(MembershipState state) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            Snapshot.write(state, out);
+            SnapshotCodec.write(state, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -284,7 +285,7 @@ public final class TestCluster implements EventSink {
 
     static MembershipState restore(byte[] snapshot) {
         try {
-            return Snapshot.read(new ByteArrayInputStream(snapshot), snapshot.length, ID);
+            return SnapshotCodec.read(new ByteArrayInputStream(snapshot), snapshot.length, ID);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -298,37 +299,37 @@ public final class TestCluster implements EventSink {
     // ---- what was heard
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         changes.add(change);
     }
 
     @Override
-    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+    public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
         assigned.add(member);
     }
 
     @Override
-    public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+    public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
         revoked.add(member);
     }
 
     @Override
-    public void ticked(String nodeId, long nonce) {
+    public void onBeatApplied(String nodeId, long nonce) {
         ticks.add(nodeId + " " + nonce);
     }
 
     @Override
-    public void gone(GroupKey group, Member member) {
+    public void onRemoved(GroupKey group, Member member) {
         gone.add(member);
     }
 
     @Override
-    public void groupForgotten(GroupKey group) {
+    public void onGroupDropped(GroupKey group) {
         forgotten.add(group);
     }
 
     @Override
-    public void nodeChanged(NodeRecord node) {
+    public void onNodeChanged(NodeRecord node) {
         nodeChanges.add(node);
     }
 }

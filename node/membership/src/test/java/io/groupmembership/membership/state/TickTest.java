@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,10 +53,10 @@ class TickTest {
 
     @Test
     void aBeatOfTheSameProcessIsHeardAndChangesNothing() {
-        Facts before = Facts.of(cluster.state());
+        ObservableState before = ObservableState.of(cluster.state());
         assertThat(cluster.apply(tick(beat(2, 21, 5), beat(1, 11, 5)))).isEqualTo(new Result.Done());
         assertThat(cluster.ticks).containsExactly("node-2 1021", "node-1 1011");
-        assertThat(Facts.of(cluster.state())).isEqualTo(before);
+        assertThat(ObservableState.of(cluster.state())).isEqualTo(before);
         assertThat(cluster.assigned).isEmpty();
         assertThat(cluster.nodeChanges).isEmpty();
         assertThat(cluster.apply(tick())).isEqualTo(new Result.Done());
@@ -101,16 +101,16 @@ class TickTest {
     @Test
     void listenersHearOfTheNewEpochsBeforeTheTick() {
         List<String> heard = new ArrayList<>();
-        Request tick = new Request(java.util.Optional.empty(), tick(beat(1, 12, NOTHING_APPLIED)));
+        CommandRequest tick = new CommandRequest(java.util.Optional.empty(), tick(beat(1, 12, NOTHING_APPLIED)));
         List<Result> ignored = cluster.state()
-                .apply(new Entry("node-1", 1, new Batch(7, 1, 1, List.of(tick))), 1_000, new EventSink() {
+                .apply(new LogEntry("node-1", 1, new Batch(7, 1, 1, List.of(tick))), 1_000, new EventSink() {
                     @Override
-                    public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+                    public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
                         heard.add("assigned");
                     }
 
                     @Override
-                    public void ticked(String nodeId, long nonce) {
+                    public void onBeatApplied(String nodeId, long nonce) {
                         heard.add("ticked");
                     }
                 });

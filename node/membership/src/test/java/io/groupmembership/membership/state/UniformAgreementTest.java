@@ -72,17 +72,17 @@ class UniformAgreementTest {
         MembershipState state = new MembershipState(TestCluster.ID);
         EventSink watcher = new EventSink() {
             @Override
-            public void groupForgotten(GroupKey group) {
+            public void onGroupDropped(GroupKey group) {
                 replay.forget(group);
             }
 
             @Override
-            public void policyChanged(GroupKey group, GroupPolicy policy) {
+            public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
                 replay.assertSameAs(state.view(group).orElseThrow());
             }
 
             @Override
-            public void viewChanged(ViewChange change) {
+            public void onViewChanged(ViewChange change) {
                 replay.take(change);
                 // whoever is told of a view can read it
                 replay.assertSameAs(state.view(change.group()).orElseThrow());
@@ -114,7 +114,7 @@ class UniformAgreementTest {
         Set<Long> gone = new HashSet<>();
         MembershipState state = schedule.play(new EventSink() {
             @Override
-            public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+            public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
                 Member before = heard.put(member.incarnation(), member);
                 assertThat(member.assignmentEpoch()).isEqualTo(before == null ? 1 : before.assignmentEpoch() + 1);
                 assertThat(gone).doesNotContain(member.incarnation());
@@ -122,30 +122,31 @@ class UniformAgreementTest {
             }
 
             @Override
-            public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+            public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
                 Member before = heard.put(member.incarnation(), member);
                 assertThat(before).isNotNull().isNotEqualTo(member);
                 assertThat(member.revocation()).isNotNull();
-                assertThat(member.inHistory()).isEqualTo(before == null ? null : before.inHistory());
+                assertThat(member.forHistory()).isEqualTo(before == null ? null : before.forHistory());
             }
 
             @Override
-            public void viewChanged(ViewChange change) {
+            public void onViewChanged(ViewChange change) {
                 for (Member amended : change.amended()) {
                     heard.computeIfPresent(
                             amended.incarnation(),
-                            (incarnation, member) -> member.as(amended.spec()).leading(amended.eligibility()));
+                            (incarnation, member) ->
+                                    member.withSpec(amended.spec()).leading(amended.eligibility()));
                 }
             }
 
             @Override
-            public void policyChanged(GroupKey group, GroupPolicy policy) {
+            public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
                 heard.replaceAll((incarnation, member) ->
                         group.equals(groups.get(incarnation)) ? member.withLeaseOf(policy.leaseMillis()) : member);
             }
 
             @Override
-            public void gone(GroupKey group, Member member) {
+            public void onRemoved(GroupKey group, Member member) {
                 assertThat(heard.remove(member.incarnation())).isEqualTo(member);
                 gone.add(member.incarnation());
             }

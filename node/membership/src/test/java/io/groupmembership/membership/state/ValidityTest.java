@@ -3,11 +3,11 @@ package io.groupmembership.membership.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
@@ -37,7 +37,7 @@ class ValidityTest {
         Map<Long, MemberSpec> asked = new HashMap<>();
         Waiting waiting = new Waiting(asked);
         for (int i = 0; i < schedule.entries().size(); i++) {
-            Entry entry = schedule.entries().get(i);
+            LogEntry entry = schedule.entries().get(i);
             List<Result> results = state.apply(entry, Schedule.index(i), waiting);
             for (int r = 0; r < results.size(); r++) {
                 if (entry.batch().requests().get(r).command() instanceof Command.Rejoin
@@ -94,12 +94,12 @@ class ValidityTest {
         }
 
         @Override
-        public void gone(GroupKey group, Member member) {
+        public void onRemoved(GroupKey group, Member member) {
             removed.put(group + "/" + member.memberId(), member.spec());
         }
 
         @Override
-        public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+        public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
             MemberSpec before = removed.get(group + "/" + member.memberId());
             if (before != null) {
                 lastRemoved.putIfAbsent(member.incarnation(), before);
@@ -107,7 +107,7 @@ class ValidityTest {
         }
 
         @Override
-        public void revoked(GroupKey group, Member member, GroupPolicy policy) {
+        public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
             Objects.requireNonNull(member.revocation())
                     .successor()
                     .ifPresentOrElse(
@@ -116,7 +116,7 @@ class ValidityTest {
         }
 
         @Override
-        public void viewChanged(ViewChange change) {
+        public void onViewChanged(ViewChange change) {
             change.amended().forEach(member -> asked.put(member.incarnation(), member.spec()));
             for (ViewChange.Left left : change.left()) {
                 MemberSpec successor = successors.remove(left.member().incarnation());
@@ -135,7 +135,7 @@ class ValidityTest {
         List<Long> given = new ArrayList<>();
         MembershipState state = schedule.play(new EventSink() {
             @Override
-            public void assigned(GroupKey group, Member member, GroupPolicy policy) {
+            public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
                 if (member.assignmentEpoch() == 1) {
                     given.add(member.incarnation());
                 }
@@ -154,7 +154,7 @@ class ValidityTest {
         for (int i = 0; i < schedule.entries().size(); i++) {
             List<Result> ignored = state.apply(schedule.entries().get(i), Schedule.index(i), new EventSink() {
                 @Override
-                public void viewChanged(ViewChange change) {
+                public void onViewChanged(ViewChange change) {
                     int size =
                             state.view(change.group()).orElseThrow().members().size();
                     int most = state.policy(change.group()).maxMembers();

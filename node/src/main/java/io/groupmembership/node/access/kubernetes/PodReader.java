@@ -1,8 +1,8 @@
 package io.groupmembership.node.access.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.PodSeen.Restart;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.ObservedPod.RestartPolicy;
 import io.groupmembership.protocol.PodRun;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -22,21 +22,21 @@ final class PodReader {
     private PodReader() {}
 
     /** @param now by the clock of the API server, which also set the end of the grace period */
-    static PodSeen read(JsonNode pod, Instant now) {
+    static ObservedPod read(JsonNode pod, Instant now) {
         JsonNode metadata = pod.path("metadata");
         JsonNode annotations = metadata.path("annotations");
         JsonNode spec = pod.path("spec");
         JsonNode status = pod.path("status");
         JsonNode sidecar = annotations.has(INJECTED) ? named(spec.path("initContainers"), SIDECAR) : missing(pod);
         boolean injected = sidecar.path("restartPolicy").asText().equals("Always");
-        List<PodSeen.Container> containers = PodRun.containers(
+        List<ObservedPod.Container> containers = PodRun.containers(
                         text(annotations, PodRun.CONTAINERS_ANNOTATION),
                         text(annotations, PodRun.DEFAULT_CONTAINER_ANNOTATION),
                         names(spec.path("containers")))
                 .stream()
                 .map(name -> container(name, named(status.path("containerStatuses"), name)))
                 .toList();
-        return new PodSeen(
+        return new ObservedPod(
                 metadata.path("uid").asText(),
                 text(metadata.path("labels"), PodRun.GROUP_LABEL),
                 injected,
@@ -55,16 +55,17 @@ final class PodReader {
     }
 
     /** A container's own policy overrides the pod's, and a rule of any container may restart all of them. */
-    private static Restart restart(JsonNode spec, List<PodSeen.Container> members) {
+    private static RestartPolicy restart(JsonNode spec, List<ObservedPod.Container> members) {
         String usual = spec.path("restartPolicy").asText("Always");
-        Stream<Restart> policies = members.stream()
+        Stream<RestartPolicy> policies = members.stream()
                 .map(member -> named(spec.path("containers"), member.name()))
                 .map(container -> switch (container.path("restartPolicy").asText(usual)) {
-                    case "Never" -> Restart.NEVER;
-                    case "OnFailure" -> Restart.ON_FAILURE;
-                    default -> Restart.ALWAYS;
+                    case "Never" -> RestartPolicy.NEVER;
+                    case "OnFailure" -> RestartPolicy.ON_FAILURE;
+                    default -> RestartPolicy.ALWAYS;
                 });
-        Restart least = spec.findValue("restartPolicyRules") == null ? Restart.NEVER : Restart.BY_RULES;
+        RestartPolicy least =
+                spec.findValue("restartPolicyRules") == null ? RestartPolicy.NEVER : RestartPolicy.BY_RULES;
         return policies.reduce(least, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
@@ -78,13 +79,13 @@ final class PodReader {
                 && !status.path("started").asBoolean(false);
     }
 
-    private static PodSeen.Container container(String name, JsonNode status) {
+    private static ObservedPod.Container container(String name, JsonNode status) {
         JsonNode state = status.path("state");
-        List<PodSeen.End> ends = new ArrayList<>();
+        List<ObservedPod.Termination> ends = new ArrayList<>();
         for (JsonNode end :
                 List.of(state.path("terminated"), status.path("lastState").path("terminated"))) {
             if (end.isObject()) {
-                ends.add(new PodSeen.End(
+                ends.add(new ObservedPod.Termination(
                         end.path("containerID").asText(),
                         end.path("reason").asText(),
                         end.path("exitCode").asInt(-1),
@@ -94,7 +95,7 @@ final class PodReader {
         String id = status.path("containerID").asText();
         boolean runs = state.path("running").isObject() && !id.isEmpty();
         String why = state.path("waiting").path("reason").asText();
-        return new PodSeen.Container(
+        return new ObservedPod.Container(
                 name,
                 runs ? Optional.of(id) : Optional.empty(),
                 why.isEmpty() ? state.path("terminated").path("reason").asText() : why,

@@ -1,11 +1,11 @@
 package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.availability.Prober;
+import io.groupmembership.membership.availability.AvailabilityProber;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 class LeadMoves {
     private final Reads reads;
     private final Writes writes;
-    private final Prober prober;
+    private final AvailabilityProber prober;
 
     LeadMoves(Reads reads, Writes writes, MissedHeartbeats missed) {
         this.prober = missed.prober(Thread::startVirtualThread);
@@ -47,22 +47,22 @@ class LeadMoves {
         if (token.orElse(1L) < 1) {
             throw Problems.invalidField("token", "must be 1 or more");
         }
-        Optional<Request.IdempotencyKey> key = Writes.key(
+        Optional<CommandRequest.IdempotencyKey> key = Writes.key(
                 http,
                 List.of(group.namespace(), group.name(), "leaders"),
                 digest -> digest.add(memberId).add(token.orElse(0L)));
         return reads.readLatest(state -> Reading.of(state, group, memberId, token))
                 .thenCompose(read -> requireAvailableHeir(read, key)
-                        .thenCompose(_ -> writes.propose(new Request(key, read.command)))
+                        .thenCompose(_ -> writes.propose(new CommandRequest(key, read.command)))
                         .thenApply(result -> response(read, result, token.isPresent())));
     }
 
     /** A request that is repeated, refused or withdrawn moves nothing, and gets its answer from the log. */
-    private CompletableFuture<Void> requireAvailableHeir(Reading read, Optional<Request.IdempotencyKey> key) {
+    private CompletableFuture<Void> requireAvailableHeir(Reading read, Optional<CommandRequest.IdempotencyKey> key) {
         Command.MoveLead move = read.command;
         return reads.readHere(state -> state.member(move.group(), move.memberId())
                         .filter(_ -> !read.withdraws
-                                && state.resultIfUnchanged(new Request(key, move))
+                                && state.resultIfUnchanged(new CommandRequest(key, move))
                                         .isEmpty()))
                 .thenCompose(heir -> {
                     CompletableFuture<Availability> answer = new CompletableFuture<>();

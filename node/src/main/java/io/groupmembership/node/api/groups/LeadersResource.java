@@ -2,9 +2,9 @@ package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Happening;
+import io.groupmembership.membership.LeaderTerm;
+import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.membership.Term;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.LargeAnswers;
@@ -124,15 +124,15 @@ public class LeadersResource {
                 .filter(term -> at.map(term::includes).orElse(true))
                 .map(term -> term(term, Optional.ofNullable(removals.get(term.incarnation()))))
                 .toList();
-        return Optional.of(new Leaders(state.level().includes(FormatLevel.SEAT_MOVES), terms));
+        return Optional.of(new Leaders(state.level().includes(FormatLevel.LEVEL_8), terms));
     }
 
-    private static Leaders.Term term(Term term, Optional<RemovalRecord> removal) {
-        Term.End end = term.end();
+    private static Leaders.Term term(LeaderTerm term, Optional<RemovalRecord> removal) {
+        LeaderTerm.End end = term.end();
         return new Leaders.Term(
                 term.memberId(),
                 term.token(),
-                term.view() == Term.EARLIER ? null : term.view(),
+                term.view() == LeaderTerm.EARLIER ? null : term.view(),
                 Instant.ofEpochMilli(term.sinceMillis()).toString(),
                 end == null
                         ? null
@@ -140,14 +140,14 @@ public class LeadersResource {
                                 end.view(),
                                 Instant.ofEpochMilli(end.atMillis()).toString(),
                                 end.reason().word(),
-                                end.reason().words(1) + evidence(removal, end.reason())));
+                                end.reason().phrase(1) + evidence(removal, end.reason())));
     }
 
     /** Empty if the reason says it all, or the removal is no longer on record. */
-    private static String evidence(Optional<RemovalRecord> record, Happening reason) {
-        return record.filter(removal -> reason == Happening.CRASHED
-                        || reason == Happening.EVICTED
-                        || (reason == Happening.LEFT
+    private static String evidence(Optional<RemovalRecord> record, MemberChangeType reason) {
+        return record.filter(removal -> reason == MemberChangeType.CRASHED
+                        || reason == MemberChangeType.EVICTED
+                        || (reason == MemberChangeType.LEFT
                                 && removal.evidence().command().isPresent()))
                 .map(removal -> ": " + RemovalReason.of(GroupResource.removal(removal, false)))
                 .orElse("");

@@ -71,7 +71,7 @@ public record MetadataFilter(List<String> terms) {
                 select(change.joined()),
                 left,
                 select(change.amended()),
-                change.news());
+                change.details());
     }
 
     private boolean matches(Member member) {

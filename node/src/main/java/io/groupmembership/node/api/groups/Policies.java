@@ -1,16 +1,16 @@
 package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.membership.state.NamespaceUsageReader;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
 import io.groupmembership.node.http.CollectedBody;
@@ -47,7 +47,7 @@ class Policies {
     CompletableFuture<Policy> put(RoutingContext http, GroupKey group) {
         Policy asked = CollectedBody.json(http, Policy.class);
         GroupPolicy policy = PolicyValidation.policy(asked, timing);
-        Optional<Request.IdempotencyKey> key =
+        Optional<CommandRequest.IdempotencyKey> key =
                 Writes.key(http, List.of(group.namespace(), group.name(), "policy"), digest -> {
                     digest.add(policy.intervalMillis()).add(policy.misses()).add(policy.maxMembers());
                     // the digest of any other policy stays the same as on older nodes
@@ -62,7 +62,7 @@ class Policies {
         if (policy.seats() != GroupPolicy.Seats.THREE_IF_ROOM) {
             return put(key, group, policy, null);
         }
-        Request request = new Request(Optional.empty(), new Command.PutPolicy(group, policy));
+        CommandRequest request = new CommandRequest(Optional.empty(), new Command.PutPolicy(group, policy));
         Optional<Result> refusal = replica.read(state -> state.resultIfUnchanged(request));
         if (refusal.isPresent()) {
             return putWithOneSeat(key, group, policy, aboveLimit(refusal));
@@ -72,17 +72,17 @@ class Policies {
                         key,
                         group,
                         policy,
-                        "three seats need format level " + FormatLevel.SEATS.number() + " on all nodes")));
+                        "three seats need format level " + FormatLevel.LEVEL_6.number() + " on all nodes")));
     }
 
     private CompletableFuture<Policy> putWithOneSeat(
-            Optional<Request.IdempotencyKey> key, GroupKey group, GroupPolicy policy, String why) {
+            Optional<CommandRequest.IdempotencyKey> key, GroupKey group, GroupPolicy policy, String why) {
         return put(key, group, policy.with(GroupPolicy.Seats.ONE), "members have one seat, " + RISK + ": " + why);
     }
 
     private CompletableFuture<Policy> put(
-            Optional<Request.IdempotencyKey> key, GroupKey group, GroupPolicy policy, @Nullable String warning) {
-        return writes.propose(new Request(key, new Command.PutPolicy(group, policy)))
+            Optional<CommandRequest.IdempotencyKey> key, GroupKey group, GroupPolicy policy, @Nullable String warning) {
+        return writes.propose(new CommandRequest(key, new Command.PutPolicy(group, policy)))
                 .thenApply(result -> {
                     Refusals.accepted(result);
                     return answer(
@@ -96,13 +96,13 @@ class Policies {
         long aboveLimit = policy.seats() != GroupPolicy.Seats.THREE_IF_ROOM
                 ? 0
                 : members(state, group).stream()
-                        .filter(member -> member.spec().countsSeats() && !member.hasSeats())
+                        .filter(member -> member.spec().supportsSeats() && !member.hasSeats())
                         .count();
         return answer(
                 policy,
                 aboveLimit > 0
                         ? have(aboveLimit) + " one seat, " + RISK + ": "
-                                + aboveLimit(new NamespaceMeter(state).refusalOfSeats(group))
+                                + aboveLimit(new NamespaceUsageReader(state).refusalOfSeats(group))
                         : slowMembers(state, group, policy));
     }
 
@@ -114,7 +114,7 @@ class Policies {
     }
 
     private static @Nullable String slowMembers(MembershipState state, GroupKey group, GroupPolicy policy) {
-        GroupPolicy slow = policy.slowest();
+        GroupPolicy slow = policy.singleSeatFallback();
         long count = slow.equals(policy)
                 ? 0
                 : members(state, group).stream()

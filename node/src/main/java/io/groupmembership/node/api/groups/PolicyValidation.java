@@ -20,7 +20,7 @@ public final class PolicyValidation {
         }
         boolean onlyOne = most != null && most == 1;
         GroupPolicy.Seats seats = onlyOne ? GroupPolicy.Seats.ONE : timing.seatsFor(policy);
-        timing.refuses(policy).filter(_ -> seats == GroupPolicy.Seats.ONE).ifPresent(why -> {
+        timing.refusalReason(policy).filter(_ -> seats == GroupPolicy.Seats.ONE).ifPresent(why -> {
             throw Problems.invalidField(
                     "intervalMillis",
                     "and misses do not fit this cluster: " + why + (onlyOne ? ", or three seats" : ": 3 always fit"));

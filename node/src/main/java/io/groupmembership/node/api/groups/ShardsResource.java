@@ -172,7 +172,7 @@ public class ShardsResource {
                 Optional.ofNullable(report.failures())
                         .map(ShardsResource::failures)
                         // such a record must not raise the level
-                        .filter(_ -> writes.level().includes(FormatLevel.SEAT_MOVES)));
+                        .filter(_ -> writes.level().includes(FormatLevel.LEVEL_8)));
         return (OutageAccess.isByKey(http) ? givingUp(http, asked) : CompletableFuture.completedFuture(asked))
                 .thenCompose(command -> writes.propose(
                         http,

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.availability.ReportedMembers;
+import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.protocol.api.SilentMembers;
@@ -55,11 +55,11 @@ public class SilentResource {
                         .toList()));
     }
 
-    private static SilentMembers answer(List<ReportedMembers.Report> missing) {
+    private static SilentMembers answer(List<UnavailableMembers.Report> missing) {
         return new SilentMembers(
                 missing.size(),
                 missing.stream()
-                        .sorted(ReportedMembers.Report.ORDER)
+                        .sorted(UnavailableMembers.Report.ORDER)
                         .limit(MOST)
                         .map(one -> new SilentMembers.Silent(
                                 one.member().group().namespace(),

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.keys;
 
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.KvEntry;
+import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.membership.kv.KvEntry;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.Answers;
 import io.groupmembership.node.http.EncodedBody;

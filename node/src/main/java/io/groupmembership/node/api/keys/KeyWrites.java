@@ -1,8 +1,8 @@
 package io.groupmembership.node.api.keys;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.KvCondition;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.RequestDigest;
 import io.groupmembership.node.api.state.Writes;

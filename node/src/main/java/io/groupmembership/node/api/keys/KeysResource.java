@@ -1,6 +1,6 @@
 package io.groupmembership.node.api.keys;
 
-import io.groupmembership.membership.KvEntry;
+import io.groupmembership.membership.kv.KvEntry;
 import io.groupmembership.node.api.groups.EncodedBodies;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.LargeAnswers;

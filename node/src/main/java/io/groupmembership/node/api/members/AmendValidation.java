@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Amendment;
-import io.groupmembership.membership.availability.Diagnosis;
+import io.groupmembership.membership.availability.GroupDiagnosis;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.AmendRequest;
@@ -67,7 +67,7 @@ final class AmendValidation {
             throw Problems.invalidField("failedToken", "must be 1 or more, and the only field");
         }
         Map<String, @Nullable String> marked = new HashMap<>(metadata);
-        marked.put(Diagnosis.FAILED_TOKEN, Long.toString(token));
+        marked.put(GroupDiagnosis.FAILED_TOKEN, Long.toString(token));
         return new Amendment.Described(MetadataRules.check("metadata", marked));
     }
 
@@ -84,7 +84,7 @@ final class AmendValidation {
     /** The pod may report a failure after the operator has read its metadata. */
     private static Map<String, ?> withoutFailure(Map<String, ?> metadata) {
         Map<String, ?> rest = new HashMap<>(metadata);
-        rest.remove(Diagnosis.FAILED_TOKEN);
+        rest.remove(GroupDiagnosis.FAILED_TOKEN);
         return rest;
     }
 }

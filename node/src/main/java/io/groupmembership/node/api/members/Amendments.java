@@ -2,9 +2,9 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.access.OutageRule;
 import io.groupmembership.node.api.state.Reads;
@@ -69,7 +69,7 @@ class Amendments {
         List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
         // without the token: an agent repeats its request without one, under the same key, if a node is too old for it
-        Optional<Request.IdempotencyKey> key = Writes.key(
+        Optional<CommandRequest.IdempotencyKey> key = Writes.key(
                 http,
                 List.of(group.namespace(), group.name(), "members", memberId),
                 digest -> digest.add(incarnation.orElse(0)).add(amendments.toString()));
@@ -105,14 +105,14 @@ class Amendments {
     }
 
     /** The change of a kept member asks for the level at which it outlasts a crash, but works without it too. */
-    private CompletableFuture<Result> propose(Optional<Request.IdempotencyKey> key, Command.Amend amend) {
-        Request plain = new Request(key, amend);
-        if (writes.level().includes(FormatLevel.KEEPING) || !writes.isKept(amend.group(), amend.memberId())) {
+    private CompletableFuture<Result> propose(Optional<CommandRequest.IdempotencyKey> key, Command.Amend amend) {
+        CommandRequest plain = new CommandRequest(key, amend);
+        if (writes.level().includes(FormatLevel.LEVEL_4) || !writes.isKept(amend.group(), amend.memberId())) {
             return writes.propose(plain);
         }
         List<Amendment> lasting = new ArrayList<>(amend.amendments());
-        lasting.add(new Amendment.Lasting());
-        return writes.propose(new Request(
+        lasting.add(new Amendment.SurvivesRejoin());
+        return writes.propose(new CommandRequest(
                         key, new Command.Amend(amend.group(), amend.memberId(), amend.incarnation(), lasting)))
                 .exceptionallyCompose(Writes.ifLevelIsTooLow(() -> writes.propose(plain)));
     }

@@ -2,10 +2,10 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.RestoreWait;
+import io.groupmembership.membership.state.RestoreLeaseWait;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.raft.replica.Replica;
@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out {@link RestoreWait}: refuses members with a lease during the wait, and records its end. */
+/** Carries out {@link RestoreLeaseWait}: refuses members with a lease during the wait, and records its end. */
 @Startup
 @Singleton
 class EarlierLeases {
@@ -38,7 +38,7 @@ class EarlierLeases {
     private final Thread recorder = Thread.ofVirtual().name("gm-restore-wait").unstarted(this::run);
 
     /** Guarded by itself. Take the state's lock first. */
-    private final RestoreWait rule;
+    private final RestoreLeaseWait rule;
 
     /** Once true, it stays true: a later restore or recovery starts new processes. */
     private volatile boolean expired;
@@ -52,7 +52,7 @@ class EarlierLeases {
         this.replica = replica;
         this.reads = reads;
         this.clockNanos = clockNanos;
-        this.rule = new RestoreWait(clockNanos.getAsLong());
+        this.rule = new RestoreLeaseWait(clockNanos.getAsLong());
     }
 
     @PostConstruct
@@ -85,13 +85,13 @@ class EarlierLeases {
 
     private Duration timeLeft(MembershipState state) {
         synchronized (rule) {
-            return Duration.ofNanos(rule.leftNanos(state, clockNanos.getAsLong()));
+            return Duration.ofNanos(rule.remainingNanos(state, clockNanos.getAsLong()));
         }
     }
 
     private Optional<Command> end(MembershipState state) {
         synchronized (rule) {
-            return rule.end(state, clockNanos.getAsLong());
+            return rule.endCommand(state, clockNanos.getAsLong());
         }
     }
 
@@ -115,10 +115,10 @@ class EarlierLeases {
             // after a barrier, because the empty state of a starting node has no wait either
             Optional<Command> end = reads.readLatest(this::end).get();
             if (end.isPresent()) {
-                Result _ =
-                        replica.submit(new Request(Optional.empty(), end.get())).get();
+                Result _ = replica.submit(new CommandRequest(Optional.empty(), end.get()))
+                        .get();
             }
-            return replica.read(RestoreWait::hasEnded);
+            return replica.read(RestoreLeaseWait::hasEnded);
         } catch (ExecutionException e) {
             LOG.debug("the end of the wait for earlier leases is not recorded yet", e);
             return false;

@@ -83,7 +83,7 @@ public class EvidenceResource {
         CompletableFuture<Void> checked =
                 byPerson ? requireNoAnswer(http, group, ended) : CompletableFuture.completedFuture(null);
         return checked.thenCompose(_ -> ends.remove(http, group, state -> {
-                    List<Command.Target> targets = targets(state, group, ended, byPerson ? "person" : "kubelet");
+                    List<Command.Removal> targets = targets(state, group, ended, byPerson ? "person" : "kubelet");
                     if (byPerson) {
                         requireSilence(state, targets);
                     }
@@ -139,11 +139,11 @@ public class EvidenceResource {
                         .toArray(CompletableFuture[]::new)));
     }
 
-    private void requireSilence(MembershipState state, List<Command.Target> targets) {
+    private void requireSilence(MembershipState state, List<Command.Removal> targets) {
         Set<Long> silent = missed.now(state, System.nanoTime()).stream()
                 .map(one -> one.member().incarnation())
                 .collect(Collectors.toSet());
-        for (Command.Target target : targets) {
+        for (Command.Removal target : targets) {
             if (!silent.contains(target.incarnation())) {
                 throw Problems.conflict(
                         "still-answering",
@@ -155,7 +155,7 @@ public class EvidenceResource {
         }
     }
 
-    private static List<Command.Target> targets(
+    private static List<Command.Removal> targets(
             MembershipState state, GroupKey group, List<EvidenceValidation.Ended> ended, String source) {
         return ended.stream()
                 .flatMap(one -> state
@@ -166,8 +166,9 @@ public class EvidenceResource {
                 .toList();
     }
 
-    private static Command.Target target(GroupKey group, Member member, EvidenceValidation.Ended ended, String source) {
-        return new Command.Target(
+    private static Command.Removal target(
+            GroupKey group, Member member, EvidenceValidation.Ended ended, String source) {
+        return new Command.Removal(
                 group,
                 member.spec().memberId(),
                 member.incarnation(),

@@ -4,9 +4,9 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.pod.PodGoodbye;
-import io.groupmembership.membership.pod.PodJoin;
-import io.groupmembership.membership.pod.PodSeen;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.PodJoinDecision;
+import io.groupmembership.membership.pod.PodLeaveDecision;
 import io.groupmembership.node.access.Pods;
 import io.groupmembership.node.access.Pods.Look;
 import io.groupmembership.node.api.state.Reads;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether an agent's goodbye removes its member at once, or only revokes it. An agent in a pod does not know
- * whether its application has ended, so the node looks at the pod: see {@link PodGoodbye}.
+ * whether its application has ended, so the node looks at the pod: see {@link PodLeaveDecision}.
  */
 @Singleton
 class Goodbyes {
@@ -39,7 +39,7 @@ class Goodbyes {
 
     /** What this node could find out about the application. */
     private sealed interface Finding {
-        record OfPod(PodGoodbye goodbye) implements Finding {}
+        record OfPod(PodLeaveDecision goodbye) implements Finding {}
 
         /** The member is no pod, the caller is not that pod, or this node may not look at pods. */
         record Unchecked() implements Finding {}
@@ -57,7 +57,7 @@ class Goodbyes {
         return find(http, group, memberId, incarnation).thenApply(finding -> switch (finding) {
             case Finding.Unchecked _ -> leave;
             case Finding.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
-            case Finding.OfPod(PodGoodbye goodbye) ->
+            case Finding.OfPod(PodLeaveDecision goodbye) ->
                 switch (goodbye) {
                     case ENDED -> leave;
                     case UNCERTAIN -> new Command.Revoke(group, memberId, OptionalLong.of(incarnation));
@@ -65,7 +65,7 @@ class Goodbyes {
                         throw Problems.tooEarly(
                                 "the application of " + memberId + " is still running: the member is removed when it"
                                         + " ends or the lease expires",
-                                PodJoin.SOON_SECONDS);
+                                PodJoinDecision.RETRY_SECONDS);
                 };
         });
     }
@@ -73,7 +73,7 @@ class Goodbyes {
     /** The command for an agent whose application may still rely on its lease, unless its pod has ended. */
     CompletableFuture<Command> revoking(RoutingContext http, GroupKey group, String memberId, long incarnation) {
         return find(http, group, memberId, incarnation)
-                .thenApply(finding -> finding.equals(new Finding.OfPod(PodGoodbye.ENDED))
+                .thenApply(finding -> finding.equals(new Finding.OfPod(PodLeaveDecision.ENDED))
                         ? new Command.Leave(group, memberId, OptionalLong.of(incarnation))
                         : new Command.Revoke(group, memberId, OptionalLong.of(incarnation)));
     }
@@ -102,7 +102,7 @@ class Goodbyes {
 
     private CompletableFuture<Finding> lookTwice(GroupKey group, Member member) {
         return look(group, member)
-                .thenCompose(first -> first.equals(new Finding.OfPod(PodGoodbye.RUNS))
+                .thenCompose(first -> first.equals(new Finding.OfPod(PodLeaveDecision.RUNS))
                         ? CompletableFuture.runAsync(
                                         () -> {},
                                         CompletableFuture.delayedExecutor(REPORT_MILLIS, TimeUnit.MILLISECONDS))
@@ -112,9 +112,9 @@ class Goodbyes {
 
     private CompletableFuture<Finding> look(GroupKey group, Member member) {
         return pods.look(group.namespace(), member.memberId()).thenApply(look -> switch (look) {
-            case Look.Seen(PodSeen pod) -> new Finding.OfPod(PodGoodbye.of(pod, member.spec()));
+            case Look.Seen(ObservedPod pod) -> new Finding.OfPod(PodLeaveDecision.of(pod, member.spec()));
             // a pod that was deleted by force is gone before its containers are
-            case Look.Gone _ -> new Finding.OfPod(PodGoodbye.UNCERTAIN);
+            case Look.Gone _ -> new Finding.OfPod(PodLeaveDecision.UNCERTAIN);
             case Look.NotAllowed _ -> new Finding.Unchecked();
             case Look.Unanswered(String why) -> new Finding.Unanswered(why);
         });

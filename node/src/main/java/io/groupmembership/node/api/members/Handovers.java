@@ -2,9 +2,9 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Amend;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.membership.FormatLevel;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.Request.IdempotencyKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.state.IdempotencyKeys;
 import io.groupmembership.node.api.state.Reads;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Takes one token away from a member, and never a later one.
  *
- * <p>From {@link FormatLevel#TOKENS} on, the command names the token, and the state compares it. Below that level this
+ * <p>From {@link FormatLevel#LEVEL_3} on, the command names the token, and the state compares it. Below that level this
  * node compares it, and proposes the command without it. The node may pause between the two steps while another node
  * carries out a repetition. So both use the same idempotency key, and the late command has no effect.
  *
@@ -42,7 +42,7 @@ class Handovers {
      * stop a handover, because both forms leave the same state.
      */
     CompletableFuture<Result> giveUp(Amend amend, long token, Optional<IdempotencyKey> key) {
-        if (writes.level().includes(FormatLevel.TOKENS)) {
+        if (writes.level().includes(FormatLevel.LEVEL_3)) {
             return namingToken(amend, token, key);
         }
         return holder(amend, token).thenCompose(holder -> {
@@ -57,14 +57,14 @@ class Handovers {
         });
     }
 
-    /** Never raises the format level to {@link FormatLevel#TOKENS}. */
+    /** Never raises the format level to {@link FormatLevel#LEVEL_3}. */
     CompletableFuture<Result> giveUpAtPresentLevel(Amend amend, long token) {
-        return writes.level().includes(FormatLevel.TOKENS)
+        return writes.level().includes(FormatLevel.LEVEL_3)
                 ? namingToken(amend, token, Optional.empty())
                 : comparingHere(amend, token, Optional.empty());
     }
 
-    /** Fails if the format level is below {@link FormatLevel#TOKENS}, and can't rise. */
+    /** Fails if the format level is below {@link FormatLevel#LEVEL_3}, and can't rise. */
     CompletableFuture<Result> namingToken(Amend amend, long token, Optional<IdempotencyKey> key) {
         List<Amendment> amendments = amend.amendments().stream()
                 .map(one -> one.equals(WITHOUT_TOKEN) ? new Amendment.GivesUp(token) : one)
@@ -110,6 +110,7 @@ class Handovers {
 
     private CompletableFuture<Result> propose(
             Amend amend, OptionalLong incarnation, List<Amendment> amendments, Optional<IdempotencyKey> key) {
-        return writes.propose(new Request(key, new Amend(amend.group(), amend.memberId(), incarnation, amendments)));
+        return writes.propose(
+                new CommandRequest(key, new Amend(amend.group(), amend.memberId(), incarnation, amendments)));
     }
 }

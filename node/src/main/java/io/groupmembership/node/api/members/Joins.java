@@ -3,13 +3,13 @@ package io.groupmembership.node.api.members;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.Command.Joiner;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.JoinRetry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.Request.IdempotencyKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.membership.state.MembershipState;
@@ -126,7 +126,7 @@ class Joins {
     private boolean says(RoutingContext http, String header, Asked asked) {
         return "true".equals(http.request().getHeader(header))
                 && asked.joiners().stream().allMatch(joiner -> joiner.spec().hasAgent())
-                && replica.read(MembershipState::level).includes(FormatLevel.SEAT_MOVES);
+                && replica.read(MembershipState::level).includes(FormatLevel.LEVEL_8);
     }
 
     /** Only for the agent's first promises: its stream says the same a moment later. */
@@ -147,7 +147,7 @@ class Joins {
         if (amend.isEmpty()) {
             return commit(asked, key, bound);
         }
-        return writes.propose(new Request(key, amend.get()))
+        return writes.propose(new CommandRequest(key, amend.get()))
                 .thenCompose(result -> result instanceof Result.Refused
                         ? commit(asked, key, bound)
                         : CompletableFuture.completedFuture(joins(asked, result)))
@@ -160,8 +160,8 @@ class Joins {
             return Optional.empty();
         }
         return replica.read(state -> state.member(group, spec.memberId()))
-                .filter(member ->
-                        member.spec().isSamePlace(spec) && !member.spec().equals(spec))
+                .filter(member -> member.spec().equalsIgnoringMetadata(spec)
+                        && !member.spec().equals(spec))
                 .map(member -> new Command.Amend(
                         group,
                         spec.memberId(),
@@ -200,12 +200,12 @@ class Joins {
 
     /** If the key has the refusal of step 5, because the member had just left, the join needs a key of its own. */
     private CompletableFuture<Result.Joins> propose(Asked asked, Optional<IdempotencyKey> key, Command.Join join) {
-        return writes.propose(new Request(key, join))
+        return writes.propose(new CommandRequest(key, join))
                 .thenCompose(result -> result instanceof Result.Refused
-                        ? writes.propose(new Request(further(key, 1), join))
+                        ? writes.propose(new CommandRequest(further(key, 1), join))
                         : CompletableFuture.completedFuture(result))
                 .thenCompose(result -> key.isPresent() && JoinRetry.isNeeded(join, result)
-                        ? writes.propose(new Request(Optional.empty(), join))
+                        ? writes.propose(new CommandRequest(Optional.empty(), join))
                         : CompletableFuture.completedFuture(result))
                 .thenApply(result -> joins(asked, result));
     }
@@ -257,12 +257,12 @@ class Joins {
      */
     private CompletableFuture<Result.Joins> finish(
             Result.Joins joined, Supplier<CompletableFuture<Result.Joins>> olderForm) {
-        if (writes.level().includes(FormatLevel.KEEPING)
+        if (writes.level().includes(FormatLevel.LEVEL_4)
                 || joined.results().stream().noneMatch(Result.Joined.class::isInstance)) {
             return CompletableFuture.completedFuture(joined);
         }
         return replica.barrier()
-                .thenCompose(_ -> writes.level().includes(FormatLevel.KEEPING)
+                .thenCompose(_ -> writes.level().includes(FormatLevel.LEVEL_4)
                         ? CompletableFuture.completedFuture(joined)
                         : olderForm.get());
     }
@@ -273,8 +273,9 @@ class Joins {
         for (int i = 0; i < asked.joiners().size(); i++) {
             MemberSpec spec = asked.joiners().get(i).spec();
             if (joined.results().get(i) instanceof Result.Joined && asked.kept().contains(spec.memberId())) {
-                entries.add(writes.propose(new Request(further(key, 2 + i), KeptMembers.keep(asked.group(), spec)))
-                        .thenAccept(Refusals::accepted));
+                entries.add(
+                        writes.propose(new CommandRequest(further(key, 2 + i), KeptMembers.keep(asked.group(), spec)))
+                                .thenAccept(Refusals::accepted));
             }
         }
         return CompletableFuture.allOf(entries.toArray(CompletableFuture[]::new))

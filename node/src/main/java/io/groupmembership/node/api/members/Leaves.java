@@ -1,11 +1,11 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.LateGoodbye;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.LeaseReleaseRule;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.KeptMembers;
@@ -69,7 +69,8 @@ class Leaves {
                             http,
                             group,
                             state ->
-                                    LateGoodbye.target(group, state.member(group, memberId), ended, fenced.getAsLong())
+                                    LeaseReleaseRule.removal(
+                                                    group, state.member(group, memberId), ended, fenced.getAsLong())
                                             .stream()
                                             .toList())
                     .thenApply(_ -> Response.noContent().build());
@@ -113,7 +114,7 @@ class Leaves {
         if (incarnation.isEmpty()) {
             throw Problems.invalidParameter("incarnation", "is required with exitCode");
         }
-        return writes.level().includes(FormatLevel.SEAT_MOVES) ? Evidence.of(command) : Evidence.NONE;
+        return writes.level().includes(FormatLevel.LEVEL_8) ? Evidence.of(command) : Evidence.NONE;
     }
 
     private static long number(RoutingContext http, String name, long least, long most) {
@@ -145,8 +146,8 @@ class Leaves {
             return CompletableFuture.completedFuture(left);
         }
         return replica.barrier()
-                .thenCompose(_ -> !writes.level().includes(FormatLevel.KEEPING) && writes.isKept(group, memberId)
-                        ? replica.submit(new Request(Optional.empty(), KeptMembers.forget(group, memberId)))
+                .thenCompose(_ -> !writes.level().includes(FormatLevel.LEVEL_4) && writes.isKept(group, memberId)
+                        ? replica.submit(new CommandRequest(Optional.empty(), KeptMembers.forget(group, memberId)))
                         : CompletableFuture.completedFuture(left));
     }
 }

@@ -1,12 +1,12 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Amend;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.lead.LegacyHandovers;
+import io.groupmembership.membership.lead.LegacyHandovers.Decision;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.OldAgents;
-import io.groupmembership.membership.state.OldAgents.Decision;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.node.raft.replica.Replica;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Carries out what {@link OldAgents} decides when an agent gives up the lead without naming its token. */
+/** Carries out what {@link LegacyHandovers} decides when an agent gives up the lead without naming its token. */
 @Singleton
 class OldAgentHandovers implements StateListener {
     /**
@@ -41,7 +41,7 @@ class OldAgentHandovers implements StateListener {
     private final LongSupplier clockNanos;
 
     /** Guarded by itself. Take the state's lock first. */
-    private final OldAgents rule = new OldAgents();
+    private final LegacyHandovers rule = new LegacyHandovers();
 
     @Inject
     OldAgentHandovers(Replica replica, Reads reads, Handovers handovers) {
@@ -78,8 +78,8 @@ class OldAgentHandovers implements StateListener {
 
     private Decided decide(MembershipState state, Amend amend) {
         Amend nothing = new Amend(amend.group(), amend.memberId(), amend.incarnation(), List.of());
-        Result unchanged =
-                state.resultIfUnchanged(new Request(Optional.empty(), nothing)).orElseThrow();
+        Result unchanged = state.resultIfUnchanged(new CommandRequest(Optional.empty(), nothing))
+                .orElseThrow();
         if (unchanged instanceof Result.Refused) {
             return new Decided(new Decision.Ignore(), unchanged);
         }
@@ -106,14 +106,14 @@ class OldAgentHandovers implements StateListener {
     }
 
     @Override
-    public void viewChanged(ViewChange change) {
+    public void onViewChanged(ViewChange change) {
         // a join neither begins nor ends a hold-back of the leader
         if (change.amended().isEmpty() && change.left().isEmpty()) {
             return;
         }
         var _ = replica.read(state -> {
             synchronized (rule) {
-                rule.viewChanged(state, change, clockNanos.getAsLong());
+                rule.onViewChanged(state, change, clockNanos.getAsLong());
             }
             return true;
         });

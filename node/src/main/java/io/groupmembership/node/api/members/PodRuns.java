@@ -2,16 +2,16 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.pod.PodJoin;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.RunRule;
-import io.groupmembership.membership.pod.RunRule.Fate;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.PodJoinDecision;
+import io.groupmembership.membership.pod.PodRunRules;
+import io.groupmembership.membership.pod.PodRunRules.RunStatus;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.access.EvictionCauses;
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds a pod's membership to one run of its application, by the rules of {@link RunRule}. It looks at the pod again
+ * Binds a pod's membership to one run of its application, by the rules of {@link PodRunRules}. It looks at the pod again
  * each time.
  */
 @Singleton
@@ -73,25 +73,26 @@ class PodRuns {
             return CompletableFuture.completedFuture(joiners);
         }
         return pods.look(group.namespace(), joiner.spec().memberId()).thenCompose(look -> switch (look) {
-            case Look.Seen(PodSeen pod)
+            case Look.Seen(ObservedPod pod)
             when pod.uid().equals(uid.get()) -> bind(group, joiner, pod).thenApply(List::of);
             case Look.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
             case Look.Seen _, Look.Gone _, Look.NotAllowed _ -> CompletableFuture.completedFuture(joiners);
         });
     }
 
-    private CompletableFuture<Joiner> bind(GroupKey group, Joiner joiner, PodSeen pod) {
+    private CompletableFuture<Joiner> bind(GroupKey group, Joiner joiner, ObservedPod pod) {
         MemberSpec spec = joiner.spec();
-        return reads.readLatest(state -> state.member(group, spec.memberId())).thenCompose(found -> switch (PodJoin.of(
-                pod, group.name(), found, spec.instance(), Instant.now().getEpochSecond())) {
-            case PodJoin.Admit(Optional<String> run) ->
-                CompletableFuture.completedFuture(run.map(one -> withRun(joiner, one, pod.leadsWhenReady()))
-                        .orElse(joiner));
-            case PodJoin.EndFormer(Member former, Fate fate, String why, int seconds) ->
-                end(List.of(new Verdict(group, former, fate))).thenCompose(_ -> notYet(why, seconds));
-            case PodJoin.NotYet(Optional<MemberSpec> waiting, String why, int seconds) ->
-                withdraw(group, waiting).thenCompose(_ -> notYet(why, seconds));
-        });
+        return reads.readLatest(state -> state.member(group, spec.memberId()))
+                .thenCompose(found -> switch (PodJoinDecision.of(
+                        pod, group.name(), found, spec.instance(), Instant.now().getEpochSecond())) {
+                    case PodJoinDecision.Admit(Optional<String> run) ->
+                        CompletableFuture.completedFuture(run.map(one -> withRun(joiner, one, pod.leadsWhenReady()))
+                                .orElse(joiner));
+                    case PodJoinDecision.EndFormer(Member former, RunStatus fate, String why, int seconds) ->
+                        end(List.of(new Verdict(group, former, fate))).thenCompose(_ -> notYet(why, seconds));
+                    case PodJoinDecision.NotYet(Optional<MemberSpec> waiting, String why, int seconds) ->
+                        withdraw(group, waiting).thenCompose(_ -> notYet(why, seconds));
+                });
     }
 
     private static CompletableFuture<Joiner> notYet(String why, int retryAfterSeconds) {
@@ -119,7 +120,7 @@ class PodRuns {
     // ---- evidence
 
     /** What happens to a member. */
-    private record Verdict(GroupKey group, Member member, Fate fate) {}
+    private record Verdict(GroupKey group, Member member, RunStatus fate) {}
 
     /**
      * Returns how many memberships have ended, or will end when their leases expire. Members without a running
@@ -152,7 +153,7 @@ class PodRuns {
         return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new)).thenCompose(_ -> {
             looks.stream()
                     .map(CompletableFuture::join)
-                    .filter(verdict -> !(verdict.fate() instanceof Fate.Lives))
+                    .filter(verdict -> !(verdict.fate() instanceof RunStatus.Running))
                     .forEach(verdicts::add);
             return looks.size() == suspects.size()
                     ? CompletableFuture.completedFuture(verdicts)
@@ -164,16 +165,18 @@ class PodRuns {
      * Does nothing about a deleted pod that has a sidecar, which leaves the group after the application has ended. A pod
      * without one leaves when it is gone, because another pod may get its address.
      */
-    private static Fate fate(Look look, GroupKey group, Suspect one) {
+    private static RunStatus fate(Look look, GroupKey group, Suspect one) {
         MemberSpec member = one.member().spec();
-        Fate ofGone = member.isPodWithoutAgent() ? new Fate.Ended(false, "the pod was deleted") : new Fate.Lives();
+        RunStatus ofGone = member.isPodWithoutAgent()
+                ? new RunStatus.Ended(false, "the pod was deleted")
+                : new RunStatus.Running();
         return switch (look) {
-            case Look.Seen(PodSeen pod) when !PodJoin.isOf(member, pod) -> ofGone;
-            case Look.Seen(PodSeen pod) when pod.deleting() -> new Fate.Lives();
-            case Look.Seen(PodSeen pod) ->
+            case Look.Seen(ObservedPod pod) when !PodJoinDecision.belongsTo(member, pod) -> ofGone;
+            case Look.Seen(ObservedPod pod) when pod.deleting() -> new RunStatus.Running();
+            case Look.Seen(ObservedPod pod) ->
                 PodRun.ofMember(member.metadata()).isPresent()
-                        ? PodJoin.fate(pod, group.name(), member)
-                        : RunRule.fateOfTold(
+                        ? PodJoinDecision.status(pod, group.name(), member)
+                        : PodRunRules.statusOfReportedEnd(
                                 pod, one.told().failed(), one.told().detail());
             case Look.Gone _ -> ofGone;
             // tells the operator not to ask this node again
@@ -183,13 +186,13 @@ class PodRuns {
     }
 
     private CompletableFuture<Integer> end(List<Verdict> verdicts) {
-        List<Command.Target> gone = new ArrayList<>();
+        List<Command.Removal> gone = new ArrayList<>();
         List<CompletableFuture<?>> changes = new ArrayList<>();
         for (Verdict verdict : verdicts) {
             Member member = verdict.member();
             Evidence.Probe finding =
                     EvictionCauses.finding(nodeId, verdict.fate()).orElseThrow();
-            if (verdict.fate() instanceof Fate.Ended || !member.hasLease()) {
+            if (verdict.fate() instanceof RunStatus.Ended || !member.hasLease()) {
                 gone.add(target(verdict, finding));
             } else if (member.revocation() == null) {
                 LOG.info(
@@ -209,13 +212,13 @@ class PodRuns {
                 .thenApply(_ -> verdicts.size());
     }
 
-    private static Command.Target target(Verdict verdict, Evidence.Probe finding) {
+    private static Command.Removal target(Verdict verdict, Evidence.Probe finding) {
         LeaveReason reason = switch (verdict.fate()) {
-            case Fate.Ended(boolean failed, String _) -> failed ? LeaveReason.CRASHED : LeaveReason.LEFT;
-            case Fate.Overtaken _ -> LeaveReason.CRASHED;
-            case Fate.Unlabelled _, Fate.Lives _ -> LeaveReason.EVICTED;
+            case RunStatus.Ended(boolean failed, String _) -> failed ? LeaveReason.CRASHED : LeaveReason.LEFT;
+            case RunStatus.Superseded _ -> LeaveReason.CRASHED;
+            case RunStatus.Unlabelled _, RunStatus.Running _ -> LeaveReason.EVICTED;
         };
-        return new Command.Target(
+        return new Command.Removal(
                 verdict.group(),
                 verdict.member().memberId(),
                 verdict.member().incarnation(),
@@ -226,7 +229,7 @@ class PodRuns {
 
     /** The commands are conditional on the incarnation, so repeating one does nothing. */
     private CompletableFuture<?> submit(Command command) {
-        return replica.submit(new Request(Optional.empty(), command));
+        return replica.submit(new CommandRequest(Optional.empty(), command));
     }
 
     private static Optional<String> entry(MemberSpec member, String key) {

@@ -5,10 +5,10 @@ import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.pod.PodJoin;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.RunRule;
-import io.groupmembership.membership.pod.RunRule.Admission;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.PodJoinDecision;
+import io.groupmembership.membership.pod.PodRunRules;
+import io.groupmembership.membership.pod.PodRunRules.Admission;
 import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.Pods;
@@ -117,8 +117,8 @@ class PodsWithoutAgent {
     }
 
     private static MemberSpec confirmed(Look look, GroupKey group, MemberSpec asked) {
-        PodSeen pod = switch (look) {
-            case Look.Seen(PodSeen seen) when PodJoin.isOf(asked, seen) -> seen;
+        ObservedPod pod = switch (look) {
+            case Look.Seen(ObservedPod seen) when PodJoinDecision.belongsTo(asked, seen) -> seen;
             case Look.Seen _, Look.Gone _ -> throw Problems.notFound("unknown-pod", "no pod has this name and uid");
             case Look.NotAllowed _ -> throw Problems.notFound("no-pods", "this node may not look at pods");
             case Look.Unanswered(String why) -> throw Problems.unavailable("the pod can't be checked: " + why);
@@ -130,7 +130,7 @@ class PodsWithoutAgent {
             throw Problems.invalidField("address", "must be an IP address of the pod itself, not of its machine");
         }
         Map<String, String> metadata = new TreeMap<>(asked.metadata());
-        switch (RunRule.withoutAgent(pod, group.name())) {
+        switch (PodRunRules.admissionWithoutAgent(pod, group.name())) {
             case Admission.Runs(String run) -> metadata.put(PodRun.METADATA, run);
             case Admission.NotYet(String why, int seconds) -> throw Problems.tooEarly(why, seconds);
             case Admission.Unbound _ -> throw new IllegalStateException("only a pod with a sidecar is unbound");
@@ -149,7 +149,7 @@ class PodsWithoutAgent {
         } catch (IOException e) {
             throw Problems.tooEarly(
                     "the nodes can't connect to its port " + place.port() + ": " + e.getMessage(),
-                    PodJoin.SOON_SECONDS);
+                    PodJoinDecision.RETRY_SECONDS);
         } finally {
             connects.release();
         }

@@ -28,12 +28,12 @@ class ProvenEnds {
 
     /** Completes with the number of removed members. */
     CompletableFuture<Integer> remove(
-            RoutingContext http, GroupKey group, Function<MembershipState, List<Command.Target>> find) {
+            RoutingContext http, GroupKey group, Function<MembershipState, List<Command.Removal>> find) {
         return remove(http, group, find, ATTEMPTS);
     }
 
     private CompletableFuture<Integer> remove(
-            RoutingContext http, GroupKey group, Function<MembershipState, List<Command.Target>> find, int attempts) {
+            RoutingContext http, GroupKey group, Function<MembershipState, List<Command.Removal>> find, int attempts) {
         return reads.read(http, find).thenCompose(targets -> {
             if (targets.isEmpty()) {
                 return CompletableFuture.completedFuture(0);

@@ -1,6 +1,6 @@
 package io.groupmembership.node.api.namespaces;
 
-import io.groupmembership.membership.LimitSetting;
+import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.NamespaceLimit;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class LimitValidation {
     private LimitValidation() {}
 
-    static List<LimitSetting> settings(NamespaceLimits request) {
-        List<LimitSetting> settings = new ArrayList<>();
+    static List<NamespaceLimitSetting> settings(NamespaceLimits request) {
+        List<NamespaceLimitSetting> settings = new ArrayList<>();
         if (request.defaults() != null) {
-            add(settings, "defaults", LimitSetting.DEFAULTS, request.defaults());
+            add(settings, "defaults", NamespaceLimitSetting.DEFAULTS, request.defaults());
         }
         if (request.namespaces() != null) {
             if (request.namespaces().size() > NamespaceLimit.MAX_NAMESPACES) {
@@ -38,13 +38,13 @@ final class LimitValidation {
     }
 
     private static void add(
-            List<LimitSetting> settings, String field, String namespace, Map<String, @Nullable Long> limits) {
+            List<NamespaceLimitSetting> settings, String field, String namespace, Map<String, @Nullable Long> limits) {
         limits.forEach((word, max) -> {
             NamespaceLimit limit = NamespaceLimit.of(word).orElseThrow(() -> Problems.unknownField(field + "." + word));
             if (max != null && max < 0) {
                 throw Problems.invalidField(field + "." + word, "must be 0 or more, not " + max);
             }
-            settings.add(new LimitSetting(namespace, limit, max == null ? LimitSetting.NONE : max));
+            settings.add(new NamespaceLimitSetting(namespace, limit, max == null ? NamespaceLimitSetting.NONE : max));
         });
     }
 }

@@ -1,8 +1,8 @@
 package io.groupmembership.node.api.namespaces;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.LimitSetting;
-import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.membership.NamespaceLimitSetting;
+import io.groupmembership.membership.state.NamespaceUsageReader;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
@@ -54,7 +54,7 @@ public class LimitsResource {
             description = "All limits",
             content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
     public CompletionStage<NamespaceLimits> limits(@Context RoutingContext http) {
-        return reads.read(http, state -> new NamespaceMeter(state).limits());
+        return reads.read(http, state -> new NamespaceUsageReader(state).limits());
     }
 
     @POST
@@ -99,14 +99,15 @@ public class LimitsResource {
         return writes.propose(http, List.of("limits"), digest -> digest.add(put.toString()), put)
                 .thenAccept(Refusals::accepted)
                 .thenRun(() -> LOG.info("request {} has set limits: {}", requestId, words(put.settings())))
-                .thenCompose(_ -> reads.readLatest(state -> new NamespaceMeter(state).limits()));
+                .thenCompose(_ -> reads.readLatest(state -> new NamespaceUsageReader(state).limits()));
     }
 
     /** The audit line can't name them, because it is written before the body is read. */
-    private static List<String> words(List<LimitSetting> settings) {
+    private static List<String> words(List<NamespaceLimitSetting> settings) {
         return settings.stream()
-                .map(one -> (one.namespace().equals(LimitSetting.DEFAULTS) ? "(defaults)" : one.namespace()) + " "
-                        + one.limit().word() + "=" + (one.max() == LimitSetting.NONE ? "unset" : one.max()))
+                .map(one -> (one.namespace().equals(NamespaceLimitSetting.DEFAULTS) ? "(defaults)" : one.namespace())
+                        + " " + one.limit().word() + "="
+                        + (one.max() == NamespaceLimitSetting.NONE ? "unset" : one.max()))
                 .toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.namespaces;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.state.NamespaceMeter;
+import io.groupmembership.membership.state.NamespaceUsageReader;
 import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.Writes;
@@ -57,7 +57,7 @@ public class NamespacesResource {
             content = @Content(schema = @Schema(implementation = Namespaces.class)))
     public CompletionStage<Namespaces> list(@Context RoutingContext http) {
         String after = QueryParameters.single(http, "after").orElse("");
-        return reads.read(http, state -> new NamespaceMeter(state).page(after));
+        return reads.read(http, state -> new NamespaceUsageReader(state).page(after));
     }
 
     @DELETE
@@ -86,7 +86,7 @@ public class NamespacesResource {
         return writes.propose(http, List.of(namespace), digest -> digest.add(delete.toString()), delete)
                 .thenAccept(Refusals::accepted)
                 .thenCompose(_ -> reads.readLatest(state -> {
-                    NamespaceMeter meter = new NamespaceMeter(state);
+                    NamespaceUsageReader meter = new NamespaceUsageReader(state);
                     return meter.hasData(namespace)
                             ? Response.accepted(meter.describe(namespace))
                             : Response.noContent();

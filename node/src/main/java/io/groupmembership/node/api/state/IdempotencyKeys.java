@@ -1,6 +1,6 @@
 package io.groupmembership.node.api.state;
 
-import io.groupmembership.membership.Request.IdempotencyKey;
+import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.node.http.Problems;
 import io.groupmembership.protocol.Limits;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.groupmembership.node.api.state;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
 import io.groupmembership.membership.state.KeptMembers;
@@ -39,10 +39,10 @@ public class Writes {
      */
     public CompletableFuture<Result> propose(
             RoutingContext http, List<String> resource, Consumer<RequestDigest> content, Command command) {
-        return propose(new Request(key(http, resource, content), command));
+        return propose(new CommandRequest(key(http, resource, content), command));
     }
 
-    public CompletableFuture<Result> propose(Request request) {
+    public CompletableFuture<Result> propose(CommandRequest request) {
         return replica.submit(request).thenApply(Writes::carriedOut);
     }
 
@@ -59,7 +59,7 @@ public class Writes {
     }
 
     /** The key for the request's Idempotency-Key, if it has one. */
-    public static Optional<Request.IdempotencyKey> key(
+    public static Optional<CommandRequest.IdempotencyKey> key(
             RoutingContext http, List<String> resource, Consumer<RequestDigest> content) {
         return IdempotencyKeys.of(
                 RequestHeaders.single(http.request(), IdempotencyKeys.HEADER),

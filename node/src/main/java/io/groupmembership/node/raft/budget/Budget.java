@@ -1,10 +1,10 @@
 package io.groupmembership.node.raft.budget;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.StateSize;
-import io.groupmembership.membership.state.StateMeter;
+import io.groupmembership.membership.state.StateSizeEstimator;
 import io.groupmembership.node.raft.commit.GroupCommit;
 import io.groupmembership.node.raft.replica.FullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
@@ -92,7 +92,7 @@ public final class Budget implements GroupCommit.Admission {
     }
 
     public StateSize size() {
-        return holder.read(state -> new StateMeter(state, nodes).size());
+        return holder.read(state -> new StateSizeEstimator(state, nodes).size());
     }
 
     /**
@@ -122,7 +122,7 @@ public final class Budget implements GroupCommit.Admission {
 
     public void measureLimits() {
         holder.readAtOnce(state -> {
-                    StateMeter meter = new StateMeter(state, nodes);
+                    StateSizeEstimator meter = new StateSizeEstimator(state, nodes);
                     StateSize size = meter.size();
                     return List.of(
                             new Limit(Limit.MEMORY, size.memoryBytes(), least(StateSize::memoryBytes)),
@@ -136,14 +136,14 @@ public final class Budget implements GroupCommit.Admission {
     }
 
     @Override
-    public List<Optional<RuntimeException>> refusals(List<Request> batch, CompletableFuture<?> settled) {
-        if (batch.stream().map(Request::command).noneMatch(StateMeter::mayGrow)) {
+    public List<Optional<RuntimeException>> refusals(List<CommandRequest> batch, CompletableFuture<?> settled) {
+        if (batch.stream().map(CommandRequest::command).noneMatch(StateSizeEstimator::mayGrow)) {
             return batch.stream().map(_ -> Optional.<RuntimeException>empty()).toList();
         }
         List<StateSize> growths = holder.read(state ->
-                batch.stream().map(new StateMeter(state, nodes)::growth).toList());
+                batch.stream().map(new StateSizeEstimator(state, nodes)::growth).toList());
         StateSize budget = new StateSize(least(StateSize::memoryBytes), least(StateSize::diskBytes));
-        StateSize forJoins = budget.plus(atStart.above(budget));
+        StateSize forJoins = budget.plus(atStart.excessOver(budget));
         StateSize forOthers = new StateSize(budget.memoryBytes() / 10 * 9, budget.diskBytes() / 10 * 9);
 
         unapplied.removeIf(entry -> entry.settled.isDone());
@@ -163,7 +163,7 @@ public final class Budget implements GroupCommit.Admission {
             refusals.add(admit(growths.get(i), joins ? forJoins : forOthers, joins, lag));
         }
         if (!expected.equals(before)) {
-            unapplied.add(new Unapplied(expected.above(before), settled));
+            unapplied.add(new Unapplied(expected.excessOver(before), settled));
         }
         return refusals;
     }

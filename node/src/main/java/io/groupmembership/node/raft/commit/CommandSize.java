@@ -15,7 +15,7 @@ final class CommandSize {
                         .mapToInt(j -> 16 + j.spec().packedBytes())
                         .sum();
             case Command.Remove remove -> 400 * remove.targets().size();
-            case Command.Condemn condemn -> 400 * condemn.members().size();
+            case Command.RevokeSuspected condemn -> 400 * condemn.members().size();
             case Command.MoveSeats move -> 64 + 480 * move.moves().size();
             case Command.KvPut put -> 64 + put.key().length() + put.value().length;
             case Command.KvDelete delete -> 64 + delete.key().length();
@@ -31,7 +31,7 @@ final class CommandSize {
                         + 12 * report.released().size()
                         + 6 * report.failures().map(List::size).orElse(0);
             case Command.Leave leave ->
-                64 + leave.memberId().length() + 24 * leave.evidence().items();
+                64 + leave.memberId().length() + 24 * leave.evidence().itemCount();
             case Command.MoveLead move -> 160 + move.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
             case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _, Command.DeleteNamespace _ -> 128;

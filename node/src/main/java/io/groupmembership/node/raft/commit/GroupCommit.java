@@ -1,11 +1,11 @@
 package io.groupmembership.node.raft.commit;
 
 import io.groupmembership.membership.Batch;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
-import io.groupmembership.membership.state.StateMeter;
+import io.groupmembership.membership.state.StateSizeEstimator;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import java.util.ArrayDeque;
@@ -80,7 +80,7 @@ public final class GroupCommit implements AutoCloseable {
          * @param settled completes once this node has applied the batch, or has given it up
          * @return for each request, why it is refused
          */
-        List<Optional<RuntimeException>> refusals(List<Request> batch, CompletableFuture<?> settled);
+        List<Optional<RuntimeException>> refusals(List<CommandRequest> batch, CompletableFuture<?> settled);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class GroupCommit implements AutoCloseable {
     public record Limits(int requests, long bytes, long timeoutNanos) {}
 
     private record Waiting(
-            Request request, CompletableFuture<Result> result, long deadlineNanos, int bytes, Executor loop) {}
+            CommandRequest request, CompletableFuture<Result> result, long deadlineNanos, int bytes, Executor loop) {}
 
     private record Reader(CompletableFuture<Void> done, long deadlineNanos) {}
 
@@ -120,7 +120,7 @@ public final class GroupCommit implements AutoCloseable {
         thread.start();
     }
 
-    public CompletableFuture<Result> submit(Request request) {
+    public CompletableFuture<Result> submit(CommandRequest request) {
         CompletableFuture<Result> result = new CompletableFuture<>();
         Waiting waiting = new Waiting(
                 request,
@@ -128,7 +128,7 @@ public final class GroupCommit implements AutoCloseable {
                 System.nanoTime() + limits.timeoutNanos,
                 CommandSize.estimate(request.command()),
                 EventLoops.current());
-        int room = StateMeter.mayGrow(request.command()) ? 1 : 2;
+        int room = StateSizeEstimator.mayGrow(request.command()) ? 1 : 2;
         lock.lock();
         try {
             RuntimeException refusal = refusal(

@@ -46,10 +46,10 @@ final class Precedence {
                     Command.NodeDown _,
                     Command.Assign _,
                     Command.MoveSeats _,
-                    Command.Condemn _ -> urgent();
+                    Command.RevokeSuspected _ -> urgent();
             case Command.Remove remove ->
                 urgent(remove.targets().stream()
-                        .map(Command.Target::group)
+                        .map(Command.Removal::group)
                         .distinct()
                         .toArray());
             case Command.Leave leave -> urgent(leave.group());

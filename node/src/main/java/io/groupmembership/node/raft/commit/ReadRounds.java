@@ -149,7 +149,7 @@ public final class ReadRounds {
             LogPosition own = peers.position();
             ReadQuorum quorum = new ReadQuorum(own.voters());
             CompletableFuture<Long> index = new CompletableFuture<>();
-            complete(index, quorum.heard(peers.self(), own));
+            complete(index, quorum.addAnswer(peers.self(), own));
             if (index.isDone()) {
                 return index;
             }
@@ -159,7 +159,7 @@ public final class ReadRounds {
                 var _ = peers.ask(peer).whenComplete((position, failure) -> {
                     if (failure == null) {
                         synchronized (quorum) {
-                            complete(index, quorum.heard(peer, position));
+                            complete(index, quorum.addAnswer(peer, position));
                         }
                     }
                     if (left.decrementAndGet() == 0) {

@@ -2,7 +2,7 @@ package io.groupmembership.node.raft.ratis;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.CommandRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -42,7 +42,7 @@ public final class CommitUrgency {
         }
     }
 
-    private static boolean changesKey(Request request) {
+    private static boolean changesKey(CommandRequest request) {
         return request.command() instanceof Command.KvWrite
                 || request.command() instanceof Command.IfLeader
                 || request.command() instanceof Command.IfOwner;

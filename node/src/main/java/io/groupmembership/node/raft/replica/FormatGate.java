@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft.replica;
 
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.api.RaftState;
@@ -26,15 +26,15 @@ import java.util.function.Function;
  *
  * @param log proposes a request without any check
  */
-public record FormatGate(Replica replica, Function<Request, CompletableFuture<Result>> log) {
+public record FormatGate(Replica replica, Function<CommandRequest, CompletableFuture<Result>> log) {
     /** Enough for a new TLS connection to a distant node. */
     public static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
     /** Like {@link Replica#submit}. */
-    public CompletableFuture<Result> submit(Request request) {
+    public CompletableFuture<Result> submit(CommandRequest request) {
         FormatLevel needed = FormatLevel.of(request.command());
         // most requests need not wait for the state
-        if (needed == FormatLevel.LEASES || isReached(needed)) {
+        if (needed == FormatLevel.LEVEL_1 || isReached(needed)) {
             return log.apply(request);
         }
         return replica.barrier().thenCompose(_ -> {
@@ -52,7 +52,7 @@ public record FormatGate(Replica replica, Function<Request, CompletableFuture<Re
         return replica.read(MembershipState::level).includes(level);
     }
 
-    private Optional<CompletableFuture<Result>> resultIfUnchanged(Request request) {
+    private Optional<CompletableFuture<Result>> resultIfUnchanged(CommandRequest request) {
         if (request.command().equals(FormatLevel.of(request.command()).raisingCommand())) {
             return Optional.empty();
         }

@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft.replica;
 
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import java.time.Duration;
@@ -21,7 +21,7 @@ public interface Replica {
      *     Fails with a {@link FullException} if the nodes have no room for it.
      *     Never blocks; dependent futures may run on a thread of Ratis and must not block it.
      */
-    CompletableFuture<Result> submit(Request request);
+    CompletableFuture<Result> submit(CommandRequest request);
 
     /**
      * Completes once this node has applied everything that was acknowledged before the call, so that a read after it is

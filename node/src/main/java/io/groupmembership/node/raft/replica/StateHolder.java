@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft.replica;
 
-import io.groupmembership.membership.Entry;
-import io.groupmembership.membership.RecordedEvents;
+import io.groupmembership.membership.EventBuffer;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import java.io.IOException;
@@ -66,8 +66,8 @@ public final class StateHolder {
         }
     }
 
-    public List<Result> apply(Entry entry, long logIndex) {
-        RecordedEvents events = new RecordedEvents();
+    public List<Result> apply(LogEntry entry, long logIndex) {
+        EventBuffer events = new EventBuffer();
         List<Result> results;
         lock.writeLock().lock();
         try {

@@ -2,13 +2,13 @@ package io.groupmembership.node.raft.storage;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.api.RaftState;
 import java.security.SecureRandom;
@@ -43,17 +43,17 @@ final class CopiedVolume {
     static void removeMembers(MembershipState state, long logIndex, String nodeId, long nowMillis) {
         Evidence why = new Evidence(
                 -1, List.of(new Evidence.Probe(nodeId, "backup", "the volume is from another namespace")), Map.of());
-        List<Command.Target> all = state.groups().stream()
+        List<Command.Removal> all = state.groups().stream()
                 .flatMap(group -> state.view(group.group()).stream())
                 .flatMap(view -> view.members().stream().map(member -> target(view.group(), member, why)))
                 .toList();
-        Request removal = new Request(Optional.empty(), new Command.Remove(all));
+        CommandRequest removal = new CommandRequest(Optional.empty(), new Command.Remove(all));
         Batch batch = new Batch(new SecureRandom().nextLong(), 1, 1, List.of(removal));
-        var _ = state.apply(new Entry(nodeId, nowMillis, batch), logIndex, EventSink.NONE);
+        var _ = state.apply(new LogEntry(nodeId, nowMillis, batch), logIndex, EventSink.NONE);
     }
 
-    private static Command.Target target(GroupKey group, Member member, Evidence why) {
-        return new Command.Target(
+    private static Command.Removal target(GroupKey group, Member member, Evidence why) {
+        return new Command.Removal(
                 group, member.memberId(), member.incarnation(), member.assignmentEpoch(), LeaveReason.EVICTED, why);
     }
 }

@@ -2,9 +2,9 @@ package io.groupmembership.node.raft.storage;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.groupmembership.membership.state.BackupRestore;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.Restoration;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.IdentityException;
@@ -116,8 +116,8 @@ public final class RestoredStart {
             if (!header.snapshotSha256().equals(restored.snapshotSha256())) {
                 throw new BackupException("is not the one that this cluster begins from");
             }
-            MembershipState state = Snapshot.read(in, header.snapshotBytes(), UUID.fromString(header.clusterId()));
-            return Restoration.of(state, clusterId, restored.recoveryEpoch(), restored.atMillis());
+            MembershipState state = SnapshotCodec.read(in, header.snapshotBytes(), UUID.fromString(header.clusterId()));
+            return BackupRestore.of(state, clusterId, restored.recoveryEpoch(), restored.atMillis());
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new BackupException("can't be restored: " + e.getMessage());
         }

@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft.storage;
 
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.DurableFile;
 import java.io.BufferedInputStream;
@@ -62,7 +62,7 @@ record SnapshotFile(Path file, long term, long index) {
     /** Does not wait for the disk. */
     void writeDraft(MembershipState state) throws IOException {
         try (FileOutputStream out = new FileOutputStream(draft().toFile())) {
-            Snapshot.write(state, out);
+            SnapshotCodec.write(state, out);
         } catch (IOException e) {
             Files.deleteIfExists(draft());
             throw e;
@@ -106,7 +106,7 @@ record SnapshotFile(Path file, long term, long index) {
     /** What is wrong with the file, as a phrase that follows its name. */
     Optional<String> flaw() throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
-            Snapshot.verify(in, Files.size(file));
+            SnapshotCodec.verify(in, Files.size(file));
             return Optional.empty();
         } catch (CorruptDataException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -2,7 +2,7 @@ package io.groupmembership.node.raft.storage;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.node.identity.DataLock;
 import io.groupmembership.node.identity.IdentityException;
 import io.groupmembership.node.identity.VolumeOwner;
@@ -78,7 +78,7 @@ public final class StoppedVolume {
         MessageDigest digest = BackupFrame.newSha256();
         CountingOutputStream counted =
                 new CountingOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-        Snapshot.write(state, counted);
+        SnapshotCodec.write(state, counted);
         BackupHeader header = new BackupHeader(
                 owner.clusterId().toString(),
                 owner.clusterName(),
@@ -92,6 +92,6 @@ public final class StoppedVolume {
                 counted.getCount(),
                 HexFormat.of().formatHex(digest.digest()));
         out.write(BackupFrame.head(new ObjectMapper().writeValueAsBytes(header)));
-        Snapshot.write(state, out);
+        SnapshotCodec.write(state, out);
     }
 }

@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.storage;
 import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.Snapshot;
+import io.groupmembership.membership.state.SnapshotCodec;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,7 +62,7 @@ final class StoredLog {
         SnapshotFile snapshot = found.get();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(snapshot.file()), 1 << 16)) {
             return new StoredLog(
-                    Snapshot.read(in, Files.size(snapshot.file()), clusterId), snapshot.term(), snapshot.index());
+                    SnapshotCodec.read(in, Files.size(snapshot.file()), clusterId), snapshot.term(), snapshot.index());
         }
     }
 

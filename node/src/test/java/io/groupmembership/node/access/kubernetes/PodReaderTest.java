@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.groupmembership.membership.pod.PodSeen;
-import io.groupmembership.membership.pod.PodSeen.Restart;
+import io.groupmembership.membership.pod.ObservedPod;
+import io.groupmembership.membership.pod.ObservedPod.RestartPolicy;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -42,25 +42,25 @@ class PodReaderTest {
 
     private static final long ENDED = Instant.parse("2026-11-22T10:05:00Z").getEpochSecond();
 
-    private static PodSeen read(String yaml) throws IOException {
+    private static ObservedPod read(String yaml) throws IOException {
         return PodReader.read(new YAMLMapper().readTree(yaml), NOW);
     }
 
     @Test
     void theMemberIsTheFirstContainer() throws IOException {
         assertThat(read(POD))
-                .isEqualTo(new PodSeen(
+                .isEqualTo(new ObservedPod(
                         "6a0f7f0e",
                         Optional.of("payments"),
                         true,
                         false,
                         OptionalLong.empty(),
-                        Restart.ALWAYS,
-                        List.of(new PodSeen.Container(
+                        RestartPolicy.ALWAYS,
+                        List.of(new ObservedPod.Container(
                                 "app",
                                 Optional.of("containerd://a2"),
                                 "",
-                                List.of(new PodSeen.End("containerd://a1", "OOMKilled", 137, ENDED)))),
+                                List.of(new ObservedPod.Termination("containerd://a1", "OOMKilled", 137, ENDED)))),
                         false,
                         ENDED,
                         List.of()));
@@ -71,8 +71,12 @@ class PodReaderTest {
         String both = POD.replace("sidecar:1}", "sidecar:1, groupmembership.io/containers: \"logs,app\"}");
         String usual = POD.replace("sidecar:1}", "sidecar:1, kubectl.kubernetes.io/default-container: logs}");
 
-        assertThat(read(both).containers()).extracting(PodSeen.Container::name).containsExactly("logs", "app");
-        assertThat(read(usual).containers()).extracting(PodSeen.Container::name).containsExactly("logs");
+        assertThat(read(both).containers())
+                .extracting(ObservedPod.Container::name)
+                .containsExactly("logs", "app");
+        assertThat(read(usual).containers())
+                .extracting(ObservedPod.Container::name)
+                .containsExactly("logs");
     }
 
     @Test
@@ -90,9 +94,9 @@ class PodReaderTest {
         String waiting = POD.replace(
                 "state: {running: {startedAt: \"2026-11-22T10:05:01Z\"}}", "state: {waiting: {reason: ErrImagePull}}");
 
-        PodSeen.Container app = read(waiting).containers().getFirst();
+        ObservedPod.Container app = read(waiting).containers().getFirst();
         assertThat(app.runningId()).isEmpty();
-        assertThat(app.waitsFor()).isEqualTo("ErrImagePull");
+        assertThat(app.waitingReason()).isEqualTo("ErrImagePull");
     }
 
     @Test
@@ -108,7 +112,7 @@ class PodReaderTest {
 
     @Test
     void aPodWithMissingFieldsIsReadAsEmpty() throws IOException {
-        PodSeen pod = PodReader.read(new JsonMapper().readTree("{\"metadata\":7,\"spec\":null}"), NOW);
+        ObservedPod pod = PodReader.read(new JsonMapper().readTree("{\"metadata\":7,\"spec\":null}"), NOW);
 
         assertThat(pod.injected()).isFalse();
         assertThat(pod.containers()).isEmpty();
@@ -128,8 +132,8 @@ class PodReaderTest {
         String own = POD.replace("{name: app}", "{name: app, restartPolicy: Never}");
         String rule = "{name: logs, restartPolicy: Never, restartPolicyRules: [{action: RestartAllContainers}]}";
 
-        assertThat(read(own).restart()).isEqualTo(Restart.NEVER);
-        assertThat(read(own.replace("{name: logs}", rule)).restart()).isEqualTo(Restart.BY_RULES);
+        assertThat(read(own).restart()).isEqualTo(RestartPolicy.NEVER);
+        assertThat(read(own.replace("{name: logs}", rule)).restart()).isEqualTo(RestartPolicy.BY_RULES);
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amend;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.GroupKey;
@@ -13,8 +15,6 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
-import io.groupmembership.membership.Request.IdempotencyKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.InMemoryReplica;
@@ -73,7 +73,7 @@ class HandoversTest {
     }
 
     private void submit(Command command) {
-        replica.submit(new Request(Optional.empty(), command)).join();
+        replica.submit(new CommandRequest(Optional.empty(), command)).join();
     }
 
     private Member member() {
@@ -95,7 +95,7 @@ class HandoversTest {
     void thePresentTokenIsGivenUpAtLevelThreeAndALateRepetitionChangesNothing() {
         handovers.giveUp(giveUp, a, Optional.empty()).join();
         assertThat(member().leadOrder()).isEqualTo(LeadEligibility.NEVER);
-        assertThat(level()).isEqualTo(FormatLevel.TOKENS);
+        assertThat(level()).isEqualTo(FormatLevel.LEVEL_3);
 
         long next = leadAgain();
         handovers.giveUp(giveUp, a, Optional.empty()).join();
@@ -103,7 +103,7 @@ class HandoversTest {
     }
 
     static Stream<Optional<FormatSupport>> obstacles() {
-        return Stream.of(HELD, Optional.of(FormatSupport.upTo(FormatLevel.AMENDMENTS)), Optional.empty());
+        return Stream.of(HELD, Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_2)), Optional.empty());
     }
 
     @ParameterizedTest
@@ -118,19 +118,19 @@ class HandoversTest {
         long next = leadAgain();
         handovers.giveUp(giveUp, a, Optional.empty()).join();
         assertThat(member().leadOrder()).isEqualTo(next);
-        assertThat(level()).isEqualTo(FormatLevel.AMENDMENTS);
+        assertThat(level()).isEqualTo(FormatLevel.LEVEL_2);
     }
 
     @Test
     void aStaleTokenDoesNotRaiseTheLevelEvenBesideARealChange() {
         handovers.giveUp(giveUp, a + 1, KEY).join();
-        assertThat(level()).isEqualTo(FormatLevel.LEASES);
+        assertThat(level()).isEqualTo(FormatLevel.LEVEL_1);
 
         handovers
                 .giveUp(amend(new Amendment.Drained(true), Handovers.WITHOUT_TOKEN), a + 1, Optional.empty())
                 .join();
         assertThat(member().leading()).isEqualTo(new LeadEligibility(true, false, a));
-        assertThat(level()).isEqualTo(FormatLevel.AMENDMENTS);
+        assertThat(level()).isEqualTo(FormatLevel.LEVEL_2);
     }
 
     @Test
@@ -139,7 +139,7 @@ class HandoversTest {
         long next = leadAgain();
         handovers.giveUp(giveUp, a, KEY).join();
 
-        replica.submit(new Request(KEY, giveUp)).join();
+        replica.submit(new CommandRequest(KEY, giveUp)).join();
 
         assertThat(member().leadOrder()).isEqualTo(next);
     }
@@ -147,10 +147,10 @@ class HandoversTest {
     @Test
     void aNodeThatPausesAfterComparingTheTokenEndsNoLaterTerm() {
         replica.setFormats(HELD);
-        List<Request> late = new ArrayList<>();
+        List<CommandRequest> late = new ArrayList<>();
         Writes paused = new Writes(replica) {
             @Override
-            public CompletableFuture<Result> propose(Request request) {
+            public CompletableFuture<Result> propose(CommandRequest request) {
                 late.add(request);
                 return CompletableFuture.completedFuture(new Result.Done());
             }
@@ -180,7 +180,7 @@ class HandoversTest {
         clockNanos.set(LEASE.toNanos());
         oldAgents.giveUp(giveUp).join();
         assertThat(member().leadOrder()).isEqualTo(LeadEligibility.NEVER);
-        assertThat(level()).isEqualTo(FormatLevel.AMENDMENTS);
+        assertThat(level()).isEqualTo(FormatLevel.LEVEL_2);
     }
 
     @Test
@@ -206,6 +206,6 @@ class HandoversTest {
                         .giveUp(new Amend(GROUP, "a", OptionalLong.of(a + 1), giveUp.amendments()))
                         .join())
                 .isEqualTo(new Result.Refused(Result.Refusal.OTHER_INCARNATION, a));
-        assertThat(level()).isEqualTo(FormatLevel.LEASES);
+        assertThat(level()).isEqualTo(FormatLevel.LEVEL_1);
     }
 }

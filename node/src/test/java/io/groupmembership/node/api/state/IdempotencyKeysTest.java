@@ -3,7 +3,7 @@ package io.groupmembership.node.api.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.groupmembership.membership.Request.IdempotencyKey;
+import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.node.http.ProblemException;
 import java.util.List;
 import java.util.Optional;

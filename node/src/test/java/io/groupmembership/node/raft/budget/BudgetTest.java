@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Entry;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.StateSize;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.replica.FullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
@@ -98,7 +98,7 @@ class BudgetTest {
 
     @Test
     void requestsThatThisNodeHasNotAppliedYetCount() {
-        List<Request> batch =
+        List<CommandRequest> batch =
                 IntStream.range(0, 30).mapToObj(key -> request(put(key))).toList();
         CompletableFuture<Void> settled = new CompletableFuture<>();
 
@@ -192,11 +192,11 @@ class BudgetTest {
 
     private void apply(Command command) {
         index++;
-        var _ = holder.apply(new Entry("node-1", 0, new Batch(1, index, index, List.of(request(command)))), index);
+        var _ = holder.apply(new LogEntry("node-1", 0, new Batch(1, index, index, List.of(request(command)))), index);
     }
 
-    private static Request request(Command command) {
-        return new Request(Optional.empty(), command);
+    private static CommandRequest request(Command command) {
+        return new CommandRequest(Optional.empty(), command);
     }
 
     private static Command put(int key) {

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.raft.replica.FullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
@@ -50,7 +50,7 @@ class GroupCommitTest {
         return made;
     }
 
-    private List<Optional<RuntimeException>> refusals(List<Request> batch, CompletableFuture<?> settled) {
+    private List<Optional<RuntimeException>> refusals(List<CommandRequest> batch, CompletableFuture<?> settled) {
         return batch.stream()
                 .map(request -> Optional.<RuntimeException>of(new FullException("full"))
                         .filter(_ -> request.command() instanceof Command.KvPut put
@@ -87,19 +87,19 @@ class GroupCommitTest {
         void answer(int index) {
             Taken answered = taken.get(index);
             List<Result> results = new ArrayList<>();
-            for (Request request : answered.batch.requests()) {
+            for (CommandRequest request : answered.batch.requests()) {
                 results.add(new Result.Written(keyNumber(request), true));
             }
             answered.reply.complete(new BatchSender.Reply(ByteString.copyFrom(ResultCodec.encode(results)), index));
         }
 
-        private static long keyNumber(Request request) {
+        private static long keyNumber(CommandRequest request) {
             return Long.parseLong(((Command.KvPut) request.command()).key());
         }
     }
 
-    private static Request put(int key) {
-        return new Request(
+    private static CommandRequest put(int key) {
+        return new CommandRequest(
                 Optional.empty(), new Command.KvPut(String.valueOf(key), new byte[0], new KvCondition.Always()));
     }
 
@@ -107,14 +107,15 @@ class GroupCommitTest {
     void largeValuesFillTheQueueByTheirBytesButLeaveRoomForADeletion() {
         var _ = commit.submit(put(0));
         leader.awaitBatch(0);
-        Request large =
-                new Request(Optional.empty(), new Command.KvPut("1", new byte[512 << 10], new KvCondition.Always()));
+        CommandRequest large = new CommandRequest(
+                Optional.empty(), new Command.KvPut("1", new byte[512 << 10], new KvCondition.Always()));
         for (int i = 0; i < 8; i++) {
             assertThat(commit.submit(large)).isNotDone();
         }
 
         assertThat(commit.submit(large).exceptionNow()).isInstanceOf(OverloadedException.class);
-        assertThat(commit.submit(new Request(Optional.empty(), new Command.KvDelete("1", new KvCondition.Always()))))
+        assertThat(commit.submit(
+                        new CommandRequest(Optional.empty(), new Command.KvDelete("1", new KvCondition.Always()))))
                 .isNotDone();
 
         leader.answer(0);
@@ -129,10 +130,10 @@ class GroupCommitTest {
         var _ = commit.submit(put(0));
         leader.awaitBatch(0);
         for (int i = 1; i < 8; i++) {
-            var _ = commit.submit(new Request(
+            var _ = commit.submit(new CommandRequest(
                     Optional.empty(), new Command.KvPut("" + i, new byte[512 << 10], new KvCondition.Always())));
         }
-        Request leave = new Request(
+        CommandRequest leave = new CommandRequest(
                 Optional.empty(), new Command.Leave(new GroupKey("default", "ours"), "a", OptionalLong.of(1)));
         var _ = commit.submit(leave);
 

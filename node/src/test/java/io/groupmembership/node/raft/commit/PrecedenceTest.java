@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
+import io.groupmembership.membership.kv.KvCondition;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;

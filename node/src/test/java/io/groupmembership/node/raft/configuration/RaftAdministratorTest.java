@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
@@ -138,7 +138,7 @@ class RaftAdministratorTest {
     @Test
     void aPeerThatDoesNotKnowTheFormatLevelIsRefused() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1).startAll();
-                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.AMENDMENTS))) {
+                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
             RaftNode leader = cluster.node(cluster.leader());
 
             assertThatThrownBy(() -> get(add(leader, older)))
@@ -155,20 +155,20 @@ class RaftAdministratorTest {
     void noNodeRaisesTheLevelAboveThatOfAPeerThatIsBeingAdded() throws Exception {
         try (TestCluster cluster =
                         new TestCluster(directory, 2).foundAtFirstLevel().startAll();
-                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.AMENDMENTS))) {
+                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
             RaftNode leader = cluster.node(cluster.leader());
             RaftNode follower = cluster.node(cluster.follower());
 
             CompletableFuture<RaftState> adding = add(leader, older);
             await().atMost(TestCluster.PATIENCE).until(() -> addsPeer(follower));
 
-            assertThatThrownBy(() -> get(raise(follower, FormatLevel.TOKENS)))
+            assertThatThrownBy(() -> get(raise(follower, FormatLevel.LEVEL_3)))
                     .cause()
                     .isInstanceOfSatisfying(
                             FormatLevelException.class,
                             refusal -> assertThat(refusal.isUndecided()).isTrue())
                     .hasMessageContaining("the nodes are being changed");
-            get(raise(follower, FormatLevel.AMENDMENTS));
+            get(raise(follower, FormatLevel.LEVEL_2));
             assertThat(adding).isNotDone();
         }
     }
@@ -177,13 +177,13 @@ class RaftAdministratorTest {
     void aRiseThatWasAllowedBeforeAnOlderPeerCameRefusesThatPeer() throws Exception {
         try (TestCluster cluster =
                         new TestCluster(directory, 1).foundAtFirstLevel().startAll();
-                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.AMENDMENTS))) {
+                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
             RaftNode leader = cluster.node(cluster.leader());
             CompletableFuture<RaftState> adding = add(leader, older);
             await().atMost(TestCluster.PATIENCE).until(() -> addsPeer(leader));
 
             // past the gate, like a command that is on its way
-            get(leader.submitInTerm(leader.status().state().term(), FormatLevel.TOKENS.raisingCommand()));
+            get(leader.submitInTerm(leader.status().state().term(), FormatLevel.LEVEL_3.raisingCommand()));
 
             assertThatThrownBy(() -> get(adding)).hasMessageContaining("the cluster is at level 3");
             get(raise(leader, FormatLevel.LATEST));
@@ -203,7 +203,7 @@ class RaftAdministratorTest {
     }
 
     private static CompletableFuture<Result> raise(RaftNode node, FormatLevel level) {
-        return node.submit(new Request(Optional.empty(), level.raisingCommand()));
+        return node.submit(new CommandRequest(Optional.empty(), level.raisingCommand()));
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.KvCondition;
-import io.groupmembership.membership.Request;
+import io.groupmembership.membership.kv.KvCondition;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +27,7 @@ class CommitUrgencyTest {
                         1,
                         1,
                         Stream.of(commands)
-                                .map(each -> new Request(Optional.empty(), each))
+                                .map(each -> new CommandRequest(Optional.empty(), each))
                                 .toList()),
                 0);
     }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
@@ -36,7 +36,7 @@ class FormatGateTest {
     Path directory;
 
     private static Result submit(RaftNode node, Command command) throws Exception {
-        return node.submit(new Request(Optional.empty(), command)).get(20, TimeUnit.SECONDS);
+        return node.submit(new CommandRequest(Optional.empty(), command)).get(20, TimeUnit.SECONDS);
     }
 
     private static MemberSpec agent(long instance) {
@@ -89,10 +89,10 @@ class FormatGateTest {
             assertThat(submit(node, amend("a", new Amendment.GivesUp(a + 1)))).isInstanceOf(Result.Amended.class);
             assertThat(submit(node, join(agent(2).leadingWhenReady())))
                     .isEqualTo(new Result.Joins(List.of(new Result.Refused(Result.Refusal.OTHER_INSTANCE, a))));
-            assertThat(level(node)).isEqualTo(FormatLevel.LEASES);
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_1);
 
             awaitAmended(node, amend("a", new Amendment.Drained(true)));
-            assertThat(level(node)).isEqualTo(FormatLevel.AMENDMENTS);
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_2);
         }
     }
 
@@ -116,11 +116,11 @@ class FormatGateTest {
             cluster.stop("node-3");
             cluster.leader();
             assertThatThrownBy(() -> submit(node, giveUp)).hasMessageContaining("node-3 does not answer");
-            assertThat(level(node)).isEqualTo(FormatLevel.AMENDMENTS);
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_2);
 
             cluster.start("node-3");
             awaitAmended(node, giveUp);
-            assertThat(level(node)).isEqualTo(FormatLevel.TOKENS);
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_3);
         }
     }
 
@@ -136,7 +136,7 @@ class FormatGateTest {
             cluster.leader();
 
             assertThat(submit(held, amend("a", new Amendment.Drained(true)))).isInstanceOf(Result.Amended.class);
-            assertThat(level(held)).isEqualTo(FormatLevel.TOKENS);
+            assertThat(level(held)).isEqualTo(FormatLevel.LEVEL_3);
             assertThat(cluster.ends()).isEmpty();
         }
     }

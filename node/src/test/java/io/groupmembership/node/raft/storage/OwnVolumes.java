@@ -3,9 +3,9 @@ package io.groupmembership.node.raft.storage;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.membership.Request;
 import io.groupmembership.node.identity.Formation;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.Volume;
@@ -106,7 +106,7 @@ final class OwnVolumes implements AutoCloseable {
                     .pollDelay(Duration.ZERO)
                     .ignoreExceptions()
                     .until(() -> {
-                        node.submit(new Request(Optional.empty(), join)).get();
+                        node.submit(new CommandRequest(Optional.empty(), join)).get();
                         node.barrier().get();
                         return true;
                     });

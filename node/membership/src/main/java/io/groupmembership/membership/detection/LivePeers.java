@@ -1,0 +1,36 @@
+package io.groupmembership.membership.detection;
+
+import java.util.Collection;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** The other live nodes, which may take over a member, and their findings about it. */
+final class LivePeers {
+    private final String nodeId;
+    private final TreeSet<String> others = new TreeSet<>();
+
+    LivePeers(String nodeId) {
+        this.nodeId = nodeId;
+    }
+
+    /** @param live all live nodes, with or without this one */
+    void set(Collection<String> live) {
+        others.clear();
+        others.addAll(live);
+        others.remove(nodeId);
+    }
+
+    boolean isEmpty() {
+        return others.isEmpty();
+    }
+
+    /** The first of them that reported to have reached the member. */
+    Optional<String> firstToReach(PeerProbeResults results) {
+        return results.reachedBy(others);
+    }
+
+    /** Whether all of them tried and failed to reach the member. */
+    boolean allFailed(PeerProbeResults results) {
+        return others.stream().allMatch(results::failed);
+    }
+}

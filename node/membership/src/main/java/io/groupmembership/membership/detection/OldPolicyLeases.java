@@ -1,0 +1,50 @@
+package io.groupmembership.membership.detection;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.GroupPolicy;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * How much of the longest lease that a member was ever granted can still remain.
+ *
+ * <p>The rule. Once this node has applied a group's new policy, members get leases only by that policy: any other
+ * monitor has applied it too, or loses its node lease, and a new monitor waits for that anyway. So a longer lease by an
+ * earlier policy is over when its full time has passed since the change. If this node began to follow the log after the
+ * change, the time counts from that beginning. Not thread-safe.
+ */
+final class OldPolicyLeases {
+    private static final long MAX_LEASE_NANOS = GroupPolicy.MAX_INTERVAL_MILLIS * GroupPolicy.MAX_MISSES * 1_000_000;
+
+    private final Map<GroupKey, Long> changedNanos = new HashMap<>();
+    private boolean follows;
+    private long followsSinceNanos;
+
+    /** The node follows the log from now on. It does not know when earlier changes of policies were made. */
+    void begin(long nowNanos) {
+        changedNanos.clear();
+        follows = true;
+        followsSinceNanos = nowNanos;
+    }
+
+    private void beginOnce(long nowNanos) {
+        if (!follows) {
+            begin(nowNanos);
+        }
+    }
+
+    void onPolicyChanged(GroupKey group, long nowNanos) {
+        beginOnce(nowNanos);
+        changedNanos.values().removeIf(sinceNanos -> nowNanos - sinceNanos > MAX_LEASE_NANOS);
+        changedNanos.put(group, nowNanos);
+    }
+
+    /** The longest remaining lease, from now on, of a member that is taken over. */
+    long remainingNanos(MonitoredMember member, long nowNanos) {
+        beginOnce(nowNanos);
+        long longestNanos = member.member().longestLeaseMillis() * 1_000_000L;
+        long sinceNanos = changedNanos.getOrDefault(member.group(), followsSinceNanos);
+        long leaseNanos = Math.min(longestNanos, member.policy().leaseMillis() * 1_000_000);
+        return Math.max(leaseNanos, longestNanos - (nowNanos - sinceNanos));
+    }
+}

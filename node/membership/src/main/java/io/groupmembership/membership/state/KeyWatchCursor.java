@@ -1,0 +1,107 @@
+package io.groupmembership.membership.state;
+
+import io.groupmembership.membership.kv.KeyChange;
+import io.groupmembership.membership.kv.KeyPosition;
+import io.groupmembership.membership.kv.KvEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a watcher of keys has received. This is all that a node keeps for it, however slowly it reads.
+ *
+ * <p>Invariant: the watcher has its keys up to {@code listedUpTo} as they were at {@code position}. Each step first sends
+ * the later changes of those keys, and then lists more keys as they are now. So a list of any size needs no copy of the
+ * store, and when it ends, the watcher has the state of one moment.
+ *
+ * @param listedUpTo the last key that was listed, while the list is not complete
+ */
+public record KeyWatchCursor(Selection selection, KeyPosition position, Optional<String> listedUpTo) {
+    /** Counted for each event, in addition to its key and value. */
+    private static final int EVENT_BYTES = 128;
+
+    /** One key, or all keys with a prefix. It begins with the namespace and a slash. */
+    public record Selection(String key, boolean isPrefix) {
+        public boolean includes(String other) {
+            return isPrefix ? other.startsWith(key) : other.equals(key);
+        }
+    }
+
+    /** What a watcher is told. It can resume only from an event that has a position. */
+    public sealed interface Event {
+        /** The watcher forgets what it has: a list of all its keys follows. */
+        record Reset() implements Event {}
+
+        /** @param entry empty if the key was deleted */
+        record Changed(String key, Optional<KvEntry> entry, Optional<KeyPosition> position) implements Event {}
+
+        /** The list is complete. */
+        record Synced(KeyPosition position) implements Event {}
+    }
+
+    /**
+     * @param next the cursor of a watcher that has received the events
+     * @param more whether the state has more for it
+     */
+    public record Step(List<Event> events, KeyWatchCursor next, boolean more) {}
+
+    /** @param position of the last event that the watcher has, or {@link KeyPosition#NONE} */
+    public KeyWatchCursor(Selection selection, KeyPosition position) {
+        this(selection, position, Optional.empty());
+    }
+
+    /** Only if none of its keys has changed between its position and that one. */
+    public KeyWatchCursor skipTo(KeyPosition later) {
+        return later.isAfter(position) ? new KeyWatchCursor(selection, later, listedUpTo) : this;
+    }
+
+    /** @param bytes the step ends with the event that reaches this size */
+    public Step step(MembershipState state, int bytes) {
+        KeyPosition now = state.keyPosition();
+        Optional<Collection<KeyChange>> changes = state.keyChangesAfter(position);
+        if (changes.isEmpty()) {
+            return new KeyWatchCursor(selection, now, Optional.of(""))
+                    .list(state, new ArrayList<>(List.of(new Event.Reset())), bytes);
+        }
+        List<Event> events = new ArrayList<>();
+        int left = bytes;
+        for (KeyChange change : changes.get()) {
+            if (selection.includes(change.key()) && isListed(change.key())) {
+                events.add(new Event.Changed(
+                        change.key(),
+                        change.entry(),
+                        listedUpTo.isEmpty() ? Optional.of(change.position()) : Optional.empty()));
+                left -= EVENT_BYTES + KeyHistory.size(change);
+                if (left <= 0) {
+                    return new Step(events, skipTo(change.position()), true);
+                }
+            }
+        }
+        return listedUpTo.isEmpty()
+                ? new Step(events, skipTo(now), false)
+                : skipTo(now).list(state, events, left);
+    }
+
+    private boolean isListed(String key) {
+        return listedUpTo.isEmpty() || key.compareTo(listedUpTo.get()) <= 0;
+    }
+
+    private Step list(MembershipState state, List<Event> events, int bytes) {
+        int left = bytes;
+        // enough keys to use up the bytes; a single key comes first among those that begin with it
+        int max = selection.isPrefix ? bytes / EVENT_BYTES + 1 : 1;
+        for (Map.Entry<String, KvEntry> found : state.keys(selection.key, listedUpTo.orElseThrow(), max)) {
+            if (selection.includes(found.getKey())) {
+                events.add(new Event.Changed(found.getKey(), Optional.of(found.getValue()), Optional.empty()));
+                left -= EVENT_BYTES + found.getKey().length() + found.getValue().value().length;
+                if (left <= 0) {
+                    return new Step(events, new KeyWatchCursor(selection, position, Optional.of(found.getKey())), true);
+                }
+            }
+        }
+        events.add(new Event.Synced(position));
+        return new Step(events, new KeyWatchCursor(selection, position), false);
+    }
+}

@@ -1,0 +1,244 @@
+package io.groupmembership.membership.simulation;
+
+import io.groupmembership.membership.GroupView;
+import io.groupmembership.membership.Member;
+import io.groupmembership.membership.MemberChangeType;
+import io.groupmembership.membership.ShardMap;
+import io.groupmembership.membership.ShardSummary;
+import io.groupmembership.membership.ViewChange;
+import io.groupmembership.membership.state.MembershipState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks four times a second, while faults last, that somebody does the work.
+ *
+ * <p>The property: if a majority of the nodes and one able member have been healthy for the {@linkplain FailoverTimes
+ * documented time}, the leader's program runs, and so does each shard that there is room for. An able member has joined,
+ * may take the work, and reaches the nodes. A healthy agent joins if there is room. {@link OutageChecks} checks the converse.
+ */
+final class LivenessChecks {
+    /** A job is the number of a shard, or this. */
+    static final int LEAD = -1;
+
+    private static final long STEP_NANOS = 250 * World.MILLI;
+
+    /** After the last fault has begun; longer than any documented time. */
+    private static final long END_NANOS = 190 * World.SECOND;
+
+    /** A time in which a job does not run although it could. Each member that holds it gets its time only once. */
+    private static final class Gap {
+        private final Set<Agent> holders = new HashSet<>();
+        private long holder;
+        private long sinceNanos;
+        private long allowedNanos;
+    }
+
+    final OutageChecks harm;
+
+    private final Simulation simulation;
+    private final World world;
+    private final GroundTruth conditions;
+    private final FailoverTimes times;
+    private final Map<Integer, Gap> gaps = new HashMap<>();
+    private final Map<Agent, Long> outSinceNanos = new HashMap<>();
+    private final Set<Long> passedOver = new HashSet<>();
+
+    LivenessChecks(Simulation simulation) {
+        this.simulation = simulation;
+        world = simulation.world;
+        conditions = simulation.groundTruth;
+        times = new FailoverTimes(simulation);
+        harm = new OutageChecks(simulation, times);
+    }
+
+    static String nameOf(int job) {
+        return job == LEAD ? "the lead" : "shard " + job;
+    }
+
+    void run() {
+        long lastMillis = simulation.plan.faults().stream()
+                .mapToLong(Fault::atMillis)
+                .max()
+                .orElse(0);
+        world.runUntil(Plan.FIRST_JOIN_MILLIS * World.MILLI - STEP_NANOS);
+        while (world.now() < lastMillis * World.MILLI + END_NANOS) {
+            conditions.observe();
+            checkJobs();
+            simulation.agents().forEach(this::checkJoin);
+            if (world.now() % (5 * World.SECOND) == 0 && !conditions.apiServerIsDown) {
+                // the operator repeats a report until it has had its effect
+                simulation.pods.forEach(Pod::operatorReturns);
+            }
+            world.runUntil(world.now() + STEP_NANOS);
+        }
+    }
+
+    void onViewInstalled(ViewChange change) {
+        for (Member member : change.amended()) {
+            if (change.details().amendments().get(member.incarnation()) == MemberChangeType.PASSED_OVER) {
+                passedOver.add(member.incarnation());
+            } else {
+                passedOver.remove(member.incarnation());
+            }
+        }
+        change.left().forEach(left -> harm.onLeft(left.member(), left.reason()));
+    }
+
+    private void checkJobs() {
+        Set<Integer> running = new HashSet<>();
+        Set<Agent> working = new HashSet<>();
+        for (Agent agent : simulation.agents()) {
+            List<Integer> jobs = jobsOf(agent);
+            running.addAll(jobs);
+            if (!jobs.isEmpty()) {
+                working.add(agent);
+            }
+        }
+        MembershipState state = conditions.state();
+        ShardMap shards = state.shards(Faults.PAYMENTS).orElse(ShardMap.NONE);
+        List<Member> members =
+                state.view(Faults.PAYMENTS).map(GroupView::members).orElse(List.of());
+        List<Member> able = members.stream().filter(this::isAble).toList();
+        List<Member> leaders = able.stream().filter(this::mayLead).toList();
+        List<Member> takers =
+                able.stream().filter(member -> hasRoom(member, shards)).toList();
+        harm.observe(working, members);
+        for (int job = LEAD; job < shards.summary().count(); job++) {
+            long owner = job == LEAD ? 0 : shards.owner(job);
+            Optional<Member> holder = job == LEAD
+                    ? state.leader(Faults.PAYMENTS)
+                    : members.stream()
+                            .filter(member -> member.incarnation() == owner)
+                            .findFirst();
+            List<Member> transferees = job == LEAD ? leaders : takers;
+            Optional<Agent> agent = holder.map(this::agentOf);
+            boolean isWanted = job != LEAD || agent.map(Agent::takesTheLead).orElse(true);
+            harm.onHeld(job, holder.filter(_ -> isWanted), transferees);
+            if (running.contains(job)
+                    || !isWanted
+                    || !conditions.hasMajority()
+                    || (transferees.isEmpty()
+                            && holder.filter(one -> owner != 0 && able.contains(one))
+                                    .isEmpty())
+                    || agent.filter(one -> times.isException(one, working.contains(one)))
+                            .isPresent()) {
+                gaps.remove(job);
+            } else {
+                checkGap(job, holder);
+            }
+        }
+    }
+
+    /** A job runs until its grace time and its stop command are over. */
+    private List<Integer> jobsOf(Agent agent) {
+        List<Integer> jobs = new ArrayList<>();
+        if (agent.leaders().stream().anyMatch(leader -> leader.leadsWith() != 0)) {
+            jobs.add(LEAD);
+        }
+        agent.workers.forEach(worker -> worker.work.forEach((grant, work) -> {
+            if (worker.isWorking(work)) {
+                jobs.add(grant.shard());
+            }
+        }));
+        simulation
+                .stopCommands
+                .running()
+                .filter(one -> one.agent().equals(agent))
+                .forEach(one -> jobs.add(one.job));
+        return jobs;
+    }
+
+    private Agent agentOf(Member member) {
+        return (Agent) simulation.clientOf(member);
+    }
+
+    private boolean isAble(Member member) {
+        Agent agent = agentOf(member);
+        return conditions.unfit(agent).isEmpty()
+                && agent.isHealthy()
+                && conditions.hasJoined(agent)
+                && !member.eligibility().drained();
+    }
+
+    /** Without the API server, a pod that has given up its token gets no other. */
+    private boolean mayLead(Member member) {
+        return agentOf(member).takesTheLead()
+                && (member.leadOrder() != 0
+                        || passedOver.contains(member.incarnation())
+                        || !conditions.lacksApiServer(agentOf(member)));
+    }
+
+    private boolean hasRoom(Member member, ShardMap shards) {
+        Agent agent = agentOf(member);
+        Optional<ShardSummary.Taker> taker = shards.summary().takers().stream()
+                .filter(one -> one.member().incarnation() == member.incarnation())
+                .findFirst();
+        int capacity = conditions.lacksApiServer(agent) || agent.workers.isEmpty()
+                ? taker.map(ShardSummary.Taker::capacity).orElse(0)
+                : agent.workers.getFirst().capacity;
+        return taker.map(ShardSummary.Taker::held).orElse(0) < capacity;
+    }
+
+    private void checkGap(int job, Optional<Member> holder) {
+        boolean isNew = !gaps.containsKey(job);
+        Gap gap = gaps.computeIfAbsent(job, _ -> new Gap());
+        long incarnation = holder.map(Member::incarnation).orElse(0L);
+        Optional<Agent> agent = holder.map(this::agentOf);
+        boolean isNewHolder = agent.map(gap.holders::add).orElse(gap.holder != 0);
+        if (isNew || isNewHolder) {
+            gap.sinceNanos = world.now();
+            gap.allowedNanos = 0;
+        }
+        gap.holder = isNewHolder ? incarnation : gap.holder;
+        gap.allowedNanos = Math.max(
+                gap.allowedNanos,
+                holder.map(member -> times.nanos(agentOf(member), member, gap.sinceNanos))
+                        .orElseGet(() -> times.handoverNanos(gap.sinceNanos)));
+        long sinceNanos = Math.max(
+                gap.sinceNanos,
+                Math.max(conditions.nodesChangedNanos, conditions.seatsChangedNanos) + FailoverTimes.RETRY_NANOS);
+        if (agent.isPresent()) {
+            Host host = agent.get().host;
+            sinceNanos = Math.max(sinceNanos, host.changedNanos);
+            if (host.isConnected()) {
+                sinceNanos = Math.max(sinceNanos, host.disconnectedNanos + FailoverTimes.RETRY_NANOS);
+            }
+        }
+        if (times.isOver(sinceNanos, gap.allowedNanos)) {
+            throw new Violation("no work: " + agent.map(this::describe).orElse("there is no holder") + ", and "
+                    + nameOf(job) + " has been idle for " + (world.now() - gap.sinceNanos) / World.SECOND + " s");
+        }
+    }
+
+    private String describe(Agent holder) {
+        String otherwise = conditions.lacksApiServer(holder) ? "has no API server" : "is connected";
+        return "the holder " + conditions.unfit(holder).map(why -> why.text).orElse(otherwise) + " (" + holder.name()
+                + ")";
+    }
+
+    private void checkJoin(Agent agent) {
+        boolean couldJoin = conditions.unfit(agent).isEmpty()
+                && !conditions.hasJoined(agent)
+                && conditions.hasMajority()
+                && !conditions.isFull()
+                && !conditions.lacksApiServer(agent)
+                && (!agent.isPod() || agent.applicationRuns())
+                && times.isOver(agent.host.heartbeatsCutNanos, FailoverTimes.STAY_OUT_NANOS)
+                && conditions
+                        .state()
+                        .member(agent.group, agent.memberId)
+                        .filter(former -> former.revocation() != null)
+                        .isEmpty();
+        if (!couldJoin) {
+            outSinceNanos.remove(agent);
+        } else if (times.isOver(outSinceNanos.computeIfAbsent(agent, _ -> world.now()), FailoverTimes.JOIN_NANOS)) {
+            throw new Violation("no join: " + agent.name() + " is healthy, and has not joined although there is room");
+        }
+    }
+}
