@@ -43,13 +43,13 @@ nav:
       - Applications:
           - docs/elect-a-leader.md
           - docs/shards.md
-          - docs/watch-members.md
           - docs/clients.md
           - docs/spring.md
           - docs/python.md
           - docs/go.md
           - docs/servers.md
       - Kubernetes:
+          - docs/leader-only.md
           - docs/charts.md
           - docs/pods.md
           - docs/services.md
