@@ -26,19 +26,19 @@ final class ControllerMetrics implements Metrics {
         Gauge.builder("gm.operator.is.leader", this, metrics -> metrics.leading ? 1 : 0)
                 .description("1 on the operator that leads, 0 on those that stand by")
                 .register(registry);
-        count("done", done);
-        count("failed", failed);
+        registerCounter("done", done);
+        registerCounter("failed", failed);
     }
 
-    private void count(String outcome, LongAdder looks) {
-        FunctionCounter.builder("gm.operator.reconciles", looks, LongAdder::sum)
+    private void registerCounter(String outcome, LongAdder reconciles) {
+        FunctionCounter.builder("gm.operator.reconciles", reconciles, LongAdder::sum)
                 .description("Reconciles of clusters")
                 .tag("outcome", outcome)
                 .register(registry);
     }
 
     /** Stays true until the process ends. */
-    void leads() {
+    void onLeadAcquired() {
         leading = true;
     }
 

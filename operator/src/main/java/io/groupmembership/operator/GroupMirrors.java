@@ -4,30 +4,30 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.cluster.ClusterReconciler;
-import io.groupmembership.operator.cluster.ClusterReport;
+import io.groupmembership.operator.cluster.ClusterStatusFactory;
 import io.groupmembership.operator.cluster.ClusterWarning;
-import io.groupmembership.operator.cluster.DeletedClusters;
+import io.groupmembership.operator.cluster.DeletedClusterSweep;
 import io.groupmembership.operator.cluster.NodeConnections;
-import io.groupmembership.operator.cluster.PodRights;
+import io.groupmembership.operator.cluster.PodReaderBindings;
 import io.groupmembership.operator.event.EventWriter;
+import io.groupmembership.operator.evidence.AgentlessPodJoiner;
 import io.groupmembership.operator.evidence.EvidenceReporter;
-import io.groupmembership.operator.evidence.LatePods;
 import io.groupmembership.operator.evidence.ReadinessReporter;
-import io.groupmembership.operator.evidence.UnlabelledPods;
+import io.groupmembership.operator.evidence.UnlabelledPodReporter;
 import io.groupmembership.operator.group.GroupMirror;
-import io.groupmembership.operator.group.GroupObjects;
-import io.groupmembership.operator.group.OrphanSweep;
-import io.groupmembership.operator.group.StandbyAdvice;
+import io.groupmembership.operator.group.OrphanedGroupSweep;
+import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.follow.GroupKey;
-import io.groupmembership.operator.injection.GroupClaims;
-import io.groupmembership.operator.injection.WaitingPodEvents;
+import io.groupmembership.operator.group.traffic.StandbyWarnings;
+import io.groupmembership.operator.injection.placement.PlacementLeases;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.namespace.NamespaceSweep;
-import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.operator.pod.NonMemberEvents;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.operator.pod.PodInformer;
+import io.groupmembership.operator.pod.WaitingPodEvents;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -68,16 +68,16 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     private final EventWriter events;
     private final PodInformer pods;
     private final NodeConnections connections;
-    private final GroupObjects objects;
-    private final Map<ClusterKey, Following> clusters = new ConcurrentHashMap<>();
+    private final ObjectCache cache;
+    private final Map<ClusterKey, ClusterWorkers> clusters = new ConcurrentHashMap<>();
 
     /** All clusters that were reconciled and not deleted since. */
     private final Map<ClusterKey, GroupMembershipCluster> known = new ConcurrentHashMap<>();
 
     private final WaitingPodEvents waiting;
-    private final GroupClaims claims;
-    private final PodRights rights;
-    private final LatePods latePods;
+    private final PlacementLeases placements;
+    private final PodReaderBindings podReaderBindings;
+    private final AgentlessPodJoiner latePods;
     private final NonMemberEvents nonMembers;
     private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("gm-sweep").daemon().factory());
@@ -99,16 +99,16 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         this.events = events;
         this.pods = pods;
         this.connections = connections;
-        this.objects = new GroupObjects(kubernetes, watched, pods);
+        this.cache = new ObjectCache(kubernetes, watched, pods);
         this.waiting = new WaitingPodEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
-        this.claims = new GroupClaims(kubernetes, settings.systemNamespace(), InstantSource.system());
-        this.rights = new PodRights(kubernetes, pods);
-        this.latePods = new LatePods(
+        this.placements = new PlacementLeases(kubernetes, settings.systemNamespace(), InstantSource.system());
+        this.podReaderBindings = new PodReaderBindings(kubernetes, pods);
+        this.latePods = new AgentlessPodJoiner(
                 kubernetes,
                 watched,
-                objects,
-                claims,
-                key -> Optional.ofNullable(clusters.get(key)).map(one -> new AnyNode(one.http, one.nodes::get)),
+                cache,
+                placements,
+                key -> Optional.ofNullable(clusters.get(key)).map(one -> new AnyNodeClient(one.http, one.nodes::get)),
                 events,
                 InstantSource.system());
         this.nonMembers =
@@ -116,13 +116,13 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     }
 
     /** @param http the client for the nodes; closed when another cluster gets the same name */
-    private record Following(
+    private record ClusterWorkers(
             HttpClient http,
             AtomicReference<List<URI>> nodes,
             GroupMirror mirror,
             EvidenceReporter evidence,
             ReadinessReporter readiness,
-            UnlabelledPods unlabelled,
+            UnlabelledPodReporter unlabelled,
             NamespaceSweep namespaces) {
         void close() {
             namespaces.close();
@@ -136,16 +136,17 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     /** Starts what all clusters share. Only the leading operator calls this. */
     void start() {
         pods.start();
-        objects.start();
-        OrphanSweep orphans = new OrphanSweep(kubernetes, objects, this::allClusters, InstantSource.system());
-        DeletedClusters deleted = new DeletedClusters(kubernetes, watched, this::remembered, this::forget);
+        cache.start();
+        OrphanedGroupSweep orphans =
+                new OrphanedGroupSweep(kubernetes, cache, this::allClusters, InstantSource.system());
+        DeletedClusterSweep deleted = new DeletedClusterSweep(kubernetes, watched, this::trackedClusters, this::forget);
         every(DELETED_EVERY, deleted::sweep);
         every(ORPHANS_EVERY, orphans::sweep);
-        every(adder, ORPHANS_EVERY, claims::sweep);
+        every(adder, ORPHANS_EVERY, placements::sweep);
         every(WAITING_EVERY, () -> waiting.sweep(pods.all().flatMap(pod -> pod.waiting().stream())));
-        every(WAITING_EVERY, new StandbyAdvice(objects, events, InstantSource.system())::sweep);
+        every(WAITING_EVERY, new StandbyWarnings(cache, events, InstantSource.system())::sweep);
         every(BUNDLES_EVERY, connections::sweep);
-        every(BUNDLES_EVERY, () -> rights.sweep(known::containsKey));
+        every(BUNDLES_EVERY, () -> podReaderBindings.sweep(known::containsKey));
         every(WAITING_EVERY, () -> nonMembers.sweep(pods.all(), membership()));
         every(adder, LATE_PODS_EVERY, () -> latePods.sweep(pods.all(), membership()));
     }
@@ -164,11 +165,11 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
      * @param members the results of earlier lookups
      */
     private boolean isMember(PodInfo pod, Map<GroupOfCluster, Set<UUID>> members) {
-        Optional<Following> following = pod.cluster().map(clusters::get);
-        if (following.isEmpty()) {
+        Optional<ClusterWorkers> workers = pod.cluster().map(clusters::get);
+        if (workers.isEmpty()) {
             return false;
         }
-        GroupMirror mirror = following.get().mirror;
+        GroupMirror mirror = workers.get().mirror;
         GroupKey group = new GroupKey(pod.namespace(), pod.group());
         return !mirror.knowsAllGroups()
                 || members.computeIfAbsent(
@@ -178,7 +179,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     }
 
     /** The clusters in any of the maps: one that was deleted during a reconcile may remain in only one of them. */
-    private Set<ClusterKey> remembered() {
+    private Set<ClusterKey> trackedClusters() {
         return Stream.of(connections.clusters(), clusters.keySet(), known.keySet())
                 .flatMap(Set::stream)
                 .collect(Collectors.toSet());
@@ -186,7 +187,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
 
     /** Asks the API server, because an operator that has just begun to lead has not reconciled all clusters yet. */
     private Optional<Set<ClusterKey>> allClusters() {
-        return Optional.of(DeletedClusters.existing(kubernetes, watched));
+        return Optional.of(DeletedClusterSweep.existing(kubernetes, watched));
     }
 
     private void every(Duration period, Runnable sweep) {
@@ -208,71 +209,71 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     }
 
     @Override
-    public void seen(GroupMembershipCluster cluster) {
+    public void onReconcile(GroupMembershipCluster cluster) {
         known.put(ClusterKey.of(cluster), cluster);
     }
 
     @Override
     public void follow(GroupMembershipCluster cluster, List<URI> nodes, HttpClient http) {
         ClusterKey key = ClusterKey.of(cluster);
-        Following before = clusters.get(key);
+        ClusterWorkers before = clusters.get(key);
         if (before != null && !before.http.equals(http) && clusters.remove(key, before)) {
             before.close();
         }
-        Following following = clusters.computeIfAbsent(key, _ -> begin(cluster, http));
-        following.nodes.set(nodes);
-        following.mirror.update(cluster);
-        following.namespaces.update(cluster);
+        ClusterWorkers workers = clusters.computeIfAbsent(key, _ -> startWorkers(cluster, http));
+        workers.nodes.set(nodes);
+        workers.mirror.update(cluster);
+        workers.namespaces.update(cluster);
     }
 
-    private Following begin(GroupMembershipCluster cluster, HttpClient http) {
+    private ClusterWorkers startWorkers(GroupMembershipCluster cluster, HttpClient http) {
         AtomicReference<List<URI>> nodes = new AtomicReference<>(List.of());
         GroupMirror mirror =
-                new GroupMirror(cluster, nodes::get, http, objects, kubernetes, events, meters, InstantSource.system());
+                new GroupMirror(cluster, nodes::get, http, cache, kubernetes, events, meters, InstantSource.system());
         EvidenceReporter evidence = new EvidenceReporter(pods, mirror, nodes::get, http);
-        UnlabelledPods unlabelled = new UnlabelledPods(pods, mirror, new AnyNode(http, nodes::get));
+        UnlabelledPodReporter unlabelled = new UnlabelledPodReporter(pods, mirror, new AnyNodeClient(http, nodes::get));
         unlabelled.start();
         mirror.start();
         evidence.start();
         ReadinessReporter readiness = new ReadinessReporter(pods, mirror, nodes::get, http);
         readiness.start();
         NamespaceSweep namespaces = new NamespaceSweep(
-                cluster, nodes::get, http, kubernetes, objects::namespace, events, mirror::namespacesUse);
+                cluster, nodes::get, http, kubernetes, cache::namespace, events, mirror::onNamespaceUsage);
         namespaces.start();
-        return new Following(http, nodes, mirror, evidence, readiness, unlabelled, namespaces);
+        return new ClusterWorkers(http, nodes, mirror, evidence, readiness, unlabelled, namespaces);
     }
 
     private void forget(ClusterKey cluster) {
         known.remove(cluster);
-        Optional.ofNullable(clusters.remove(cluster)).ifPresent(Following::close);
+        Optional.ofNullable(clusters.remove(cluster)).ifPresent(ClusterWorkers::close);
         connections.forget(cluster);
     }
 
     @Override
-    public Optional<ClusterReport.Counts> counts(GroupMembershipCluster cluster) {
+    public Optional<ClusterStatusFactory.Counts> counts(GroupMembershipCluster cluster) {
         return Optional.ofNullable(clusters.get(ClusterKey.of(cluster)))
-                .flatMap(following -> following.mirror.counts())
-                .map(counts -> new ClusterReport.Counts(counts.groups(), counts.members()));
+                .flatMap(workers -> workers.mirror.counts())
+                .map(counts -> new ClusterStatusFactory.Counts(counts.groups(), counts.members()));
     }
 
     @Override
     public List<Finding> findings(GroupMembershipCluster cluster) {
         return Optional.ofNullable(clusters.get(ClusterKey.of(cluster)))
-                .map(following -> following.namespaces.findings())
+                .map(workers -> workers.namespaces.findings())
                 .orElse(List.of());
     }
 
     @Override
     public Optional<ClusterWarning> warning(GroupMembershipCluster cluster) {
-        return rights.warning(ClusterKey.of(cluster));
+        return podReaderBindings.warning(ClusterKey.of(cluster));
     }
 
     void stop() {
         sweeper.shutdownNow();
         adder.shutdownNow();
-        clusters.values().forEach(Following::close);
+        clusters.values().forEach(ClusterWorkers::close);
         clusters.clear();
-        objects.close();
+        cache.close();
         pods.close();
     }
 }

@@ -53,7 +53,7 @@ final class ArchitectureTest {
     void objectsAreReplacedAndDeletedOnlyThroughTheGuard() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(Ownership|ServerSideApply|GroupWriter|SliceWriter)")
+                .haveNameNotMatching(".*\\.(OwnershipGuard|ServerSideApply|GroupWriter|SliceWriter)")
                 .should()
                 .callMethodWhere(target(owner(resideInAPackage("io.fabric8.kubernetes.client..")))
                         .and(target(nameMatching("update|replace|createOrReplace|edit|serverSideApply|delete"))))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ControllerMetricsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ApiServerInMemory server = new ApiServerInMemory();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -59,11 +59,11 @@ class ControllerMetricsTest {
         operator.start();
 
         create("good");
-        await().atMost(PATIENCE).until(() -> looks("done") > 0);
+        await().atMost(TIMEOUT).until(() -> looks("done") > 0);
         assertThat(looks("failed")).isZero();
         create("bad");
 
-        await().atMost(PATIENCE).until(() -> looks("failed") > 0);
+        await().atMost(TIMEOUT).until(() -> looks("failed") > 0);
     }
 
     private void create(String name) {

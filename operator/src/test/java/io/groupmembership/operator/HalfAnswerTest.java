@@ -10,8 +10,8 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.connection.KubernetesClients;
-import io.groupmembership.operator.node.AnyNode;
-import io.groupmembership.operator.node.NodeHttp;
+import io.groupmembership.operator.node.AnyNodeClient;
+import io.groupmembership.operator.node.NodeHttpClient;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -25,10 +25,10 @@ class HalfAnswerTest {
     @Test
     void aRequestToANodeGoesOnToTheNextNode() throws Exception {
         try (HalfAnswerServer server = new HalfAnswerServer("whole");
-                NodeHttp http = NodeHttp.plain()) {
-            AnyNode nodes = new AnyNode(http.client(), () -> List.of(server.url(), server.url()));
+                NodeHttpClient http = NodeHttpClient.plain()) {
+            AnyNodeClient nodes = new AnyNodeClient(http.client(), () -> List.of(server.url(), server.url()));
 
-            assertThat(nodes.ask(Request.get("/v1/nodes"), Answer::body))
+            assertThat(nodes.send(Request.get("/v1/nodes"), Answer::body))
                     .asString(StandardCharsets.UTF_8)
                     .isEqualTo("whole");
         }

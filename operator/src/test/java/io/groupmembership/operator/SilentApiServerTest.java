@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class SilentApiServerTest {
     private static final String NAMESPACE = "groupmembership-system";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ApiServerInMemory server = new ApiServerInMemory();
     private final List<Replica> replicas = new ArrayList<>();
@@ -37,8 +37,8 @@ class SilentApiServerTest {
     private static final class Replica {
         final CompletableFuture<Instant> leads = new CompletableFuture<>();
         final CompletableFuture<Instant> ended = new CompletableFuture<>();
-        final Leadership leadership =
-                new Leadership(() -> leads.complete(Instant.now()), () -> ended.complete(Instant.now()));
+        final OperatorLeaderElection leadership =
+                new OperatorLeaderElection(() -> leads.complete(Instant.now()), () -> ended.complete(Instant.now()));
         final Operator operator;
 
         Replica(String name, KubernetesClient kubernetes) {
@@ -46,7 +46,7 @@ class SilentApiServerTest {
                     .withKubernetesClient(kubernetes)
                     .withCloseClientOnStop(false)
                     .withLeaderElectionConfiguration(leadership.election(kubernetes, NAMESPACE, name)));
-            operator.register(new LeadershipTest.Nothing());
+            operator.register(new OperatorLeaderElectionTest.Nothing());
         }
 
         void stop() {
@@ -92,8 +92,8 @@ class SilentApiServerTest {
                             .get(),
                     Thread::startVirtualThread);
 
-            await().atMost(PATIENCE).until(() -> !maps.getStore().list().isEmpty());
-            assertThat(read).succeedsWithin(PATIENCE).isNotNull();
+            await().atMost(TIMEOUT).until(() -> !maps.getStore().list().isEmpty());
+            assertThat(read).succeedsWithin(TIMEOUT).isNotNull();
         }
     }
 
@@ -103,20 +103,20 @@ class SilentApiServerTest {
                 relayed.configMaps().inNamespace(NAMESPACE).inform()) {
             int connections = relay.connections();
 
-            await().during(Duration.ofSeconds(18)).atMost(PATIENCE).until(() -> relay.connections() == connections);
+            await().during(Duration.ofSeconds(18)).atMost(TIMEOUT).until(() -> relay.connections() == connections);
         }
     }
 
     @Test
     void theLeaderRenewsItsLeaseOnANewConnection() {
         Replica leader = start("leader", relayed);
-        assertThat(leader.leads).succeedsWithin(PATIENCE);
+        assertThat(leader.leads).succeedsWithin(TIMEOUT);
         Replica standby = start("standby", server.client());
 
         relay.silenceOpenConnections();
         Instant silenced = Instant.now();
 
-        await().atMost(PATIENCE).until(() -> renewed().isAfter(silenced.plusSeconds(15)));
+        await().atMost(TIMEOUT).until(() -> renewed().isAfter(silenced.plusSeconds(15)));
         assertThat(standby.leads).isNotDone();
         assertThat(leader.ended).isNotDone();
     }
@@ -124,24 +124,24 @@ class SilentApiServerTest {
     @Test
     void aStandbyTakesOverOnANewConnection() {
         Replica leader = start("leader", server.client());
-        assertThat(leader.leads).succeedsWithin(PATIENCE);
+        assertThat(leader.leads).succeedsWithin(TIMEOUT);
         Replica standby = start("standby", relayed);
 
         relay.silenceOpenConnections();
         leader.stop();
 
-        assertThat(standby.leads).succeedsWithin(PATIENCE);
+        assertThat(standby.leads).succeedsWithin(TIMEOUT);
     }
 
     @Test
     void aLeaderThatIsCutOffEndsBeforeTheNextOneLeads() {
         Replica leader = start("leader", relayed);
-        assertThat(leader.leads).succeedsWithin(PATIENCE);
+        assertThat(leader.leads).succeedsWithin(TIMEOUT);
         Replica standby = start("standby", server.client());
 
         relay.silenceAllConnections();
 
-        assertThat(standby.leads).succeedsWithin(PATIENCE);
+        assertThat(standby.leads).succeedsWithin(TIMEOUT);
         assertThat(leader.ended).isCompletedWithValueMatching(standby.leads.join()::isAfter);
     }
 

@@ -10,30 +10,30 @@ import java.util.List;
 import java.util.Set;
 
 /** Issues the CA and the certificates of one holder. */
-record CertificateIssuer(CertificateTerms terms) {
-    KeyedCertificate authority(Instant now) {
-        return CertificateAuthority.create(terms.holder().name() + "-ca", terms.authorityLife(), now)
+record CertificateIssuer(CertificateSpec spec) {
+    KeyedCertificate issueCa(Instant now) {
+        return CertificateAuthority.create(spec.subject().name() + "-ca", spec.authorityLife(), now)
                 .keyed();
     }
 
-    KeyedCertificate serving(KeyedCertificate authority, Instant now) {
-        CertificateTerms.Holder holder = terms.holder();
+    KeyedCertificate issueCertificate(KeyedCertificate authority, Instant now) {
+        CertificateSpec.Subject subject = spec.subject();
         Set<CertificateUsage> usages = EnumSet.noneOf(CertificateUsage.class);
-        if (!holder.dnsNames().isEmpty()) {
+        if (!subject.dnsNames().isEmpty()) {
             usages.add(CertificateUsage.SERVER);
         }
-        if (holder.client()) {
+        if (subject.client()) {
             usages.add(CertificateUsage.CLIENT);
         }
         CertificateRequest request = new CertificateRequest(
-                holder.name(),
-                List.of(holder.organization()),
-                holder.hosts().stream()
+                subject.name(),
+                List.of(subject.organization()),
+                subject.hosts().stream()
                         .filter(host -> !CertificateRequest.isIp(host))
                         .toList(),
-                holder.hosts().stream().filter(CertificateRequest::isIp).toList(),
+                subject.hosts().stream().filter(CertificateRequest::isIp).toList(),
                 usages,
-                terms.times().life());
+                spec.times().life());
         return new CertificateAuthority(authority).issue(request, now);
     }
 }

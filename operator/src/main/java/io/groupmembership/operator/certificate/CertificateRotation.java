@@ -21,42 +21,42 @@ import org.jboss.logging.Logger;
  */
 final class CertificateRotation {
     private static final Logger LOG = Logger.getLogger(CertificateRotation.class);
-    private static final int STEPS = 12;
-    private static final int STUCK_AFTER = 3;
-    private static final Duration AFTER_CONFLICT = Duration.ofSeconds(2);
+    private static final int MAX_STEPS = 12;
+    private static final int STUCK_AFTER_CALLS = 3;
+    private static final Duration CONFLICT_RETRY_DELAY = Duration.ofSeconds(2);
 
     /** A bundle or Secret that somebody removed is restored within this time. */
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration MAX_RECONCILE_INTERVAL = Duration.ofMinutes(1);
 
-    private final String what;
+    private final String logName;
     private final SecretStore secrets;
-    private final CertificateSecrets names;
-    private final Supplier<Trust> trust;
-    private final CertificateTerms terms;
+    private final CertificateSecretCodec codec;
+    private final Supplier<TrustStore> trust;
+    private final CertificateSpec spec;
     private final CertificateIssuer issuer;
     private final InstantSource clock;
-    private final LastRead<Serving> lastServing = new LastRead<>();
-    private final LastRead<Authority> lastAuthority = new LastRead<>();
-    private int unfinished;
+    private final ParseCache<ServingCertificate> lastServing = new ParseCache<>();
+    private final ParseCache<CaState> lastAuthority = new ParseCache<>();
+    private int unfinishedCalls;
     private String lastStep = "";
 
     /**
-     * @param what whose certificate this is, for logs
+     * @param logName whose certificate this is, for logs
      * @param trust read again for each call
      */
     CertificateRotation(
-            String what,
+            String logName,
             SecretStore secrets,
-            CertificateSecrets names,
-            Supplier<Trust> trust,
-            CertificateTerms terms,
+            CertificateSecretCodec codec,
+            Supplier<TrustStore> trust,
+            CertificateSpec spec,
             InstantSource clock) {
-        this.what = what;
+        this.logName = logName;
         this.secrets = secrets;
-        this.names = names;
+        this.codec = codec;
         this.trust = trust;
-        this.terms = terms;
-        this.issuer = new CertificateIssuer(terms);
+        this.spec = spec;
+        this.issuer = new CertificateIssuer(spec);
         this.clock = clock;
     }
 
@@ -67,39 +67,41 @@ final class CertificateRotation {
      * @throws io.fabric8.kubernetes.client.KubernetesClientException if the API server can't be reached
      */
     Duration reconcile() {
-        unfinished++;
-        for (int i = 0; i < STEPS; i++) {
-            Observation seen = observe();
+        unfinishedCalls++;
+        for (int i = 0; i < MAX_STEPS; i++) {
+            Observation observed = observe();
             Instant now = clock.instant();
-            CertificateStep step = CertificateStep.next(seen.state(), now, terms);
+            CertificateStep step = CertificateStep.next(observed.state(), now, spec);
             if (step instanceof CertificateStep.Wait(Instant until)) {
-                unfinished = 0;
-                return now.plus(LONGEST).isBefore(until) ? LONGEST : Duration.between(now, until);
+                unfinishedCalls = 0;
+                return now.plus(MAX_RECONCILE_INTERVAL).isBefore(until)
+                        ? MAX_RECONCILE_INTERVAL
+                        : Duration.between(now, until);
             }
             lastStep = name(step);
-            if (!apply(step, seen, now)) {
-                LOG.infof("%s: %s: somebody else changed the object first", what, name(step));
-                return AFTER_CONFLICT;
+            if (!apply(step, observed, now)) {
+                LOG.infof("%s: %s: somebody else changed the object first", logName, name(step));
+                return CONFLICT_RETRY_DELAY;
             }
-            LOG.infof("%s: %s", what, name(step));
+            LOG.infof("%s: %s", logName, name(step));
         }
-        return AFTER_CONFLICT;
+        return CONFLICT_RETRY_DELAY;
     }
 
     /** Says so if several calls in a row have not finished, which is no longer a passing conflict. */
-    Optional<String> stuck() {
-        return unfinished < STUCK_AFTER
+    Optional<String> stuckReason() {
+        return unfinishedCalls < STUCK_AFTER_CALLS
                 ? Optional.empty()
-                : Optional.of("the step " + lastStep + " keeps failing: is Secret " + names.authorityName() + " or "
-                        + names.servingName() + " immutable, or does another program write it?");
+                : Optional.of("the step " + lastStep + " keeps failing: is Secret " + codec.authorityName() + " or "
+                        + codec.servingName() + " immutable, or does another program write it?");
     }
 
     /** Reads a Secret again only if it has changed: checking keys takes far longer than everything else here. */
-    private static final class LastRead<T> {
+    private static final class ParseCache<T> {
         private Optional<Secret> secret = Optional.empty();
-        private Stored<T> content = new Stored.Absent<>();
+        private ReadResult<T> content = new ReadResult.Absent<>();
 
-        Stored<T> of(Optional<Secret> read, Function<Optional<Secret>, Stored<T>> reader) {
+        ReadResult<T> of(Optional<Secret> read, Function<Optional<Secret>, ReadResult<T>> reader) {
             if (!read.equals(secret)) {
                 content = reader.apply(read);
                 secret = read;
@@ -110,54 +112,57 @@ final class CertificateRotation {
 
     /** The objects as read, with the versions that writes depend on. */
     private record Observation(
-            Trust trust, Optional<Secret> serving, Optional<Secret> authority, CertificateState state) {}
+            TrustStore trust, Optional<Secret> serving, Optional<Secret> authority, CertificateState state) {}
 
     /** Keep this order: see the class comment. */
     private Observation observe() {
-        Trust trusting = trust.get();
-        Optional<Secret> serving = secrets.secret(names.servingName());
-        Optional<Secret> authority = secrets.secret(names.authorityName());
+        TrustStore trustStore = trust.get();
+        Optional<Secret> serving = secrets.secret(codec.servingName());
+        Optional<Secret> authority = secrets.secret(codec.authorityName());
         CertificateState state = new CertificateState(
-                trusting.bundle(),
-                lastServing.of(serving, names::serving),
-                lastAuthority.of(authority, names::authority));
-        if (state.authority() instanceof Stored.Unreadable<Authority>(String problem)) {
+                trustStore.bundle(),
+                lastServing.of(serving, codec::readCertificate),
+                lastAuthority.of(authority, codec::readCa));
+        if (state.authority() instanceof ReadResult.Unreadable<CaState>(String problem)) {
             LOG.warnf("%s; creating a new one", problem);
         }
-        return new Observation(trusting, serving, authority, state);
+        return new Observation(trustStore, serving, authority, state);
     }
 
-    private boolean apply(CertificateStep step, Observation seen, Instant now) {
+    private boolean apply(CertificateStep step, Observation observed, Instant now) {
         return switch (step) {
             case CertificateStep.IssueAuthority(List<X509Certificate> previous) ->
                 write(
-                        seen.authority(),
-                        names.write(
-                                seen.authority(), new Authority(issuer.authority(now), previous, Optional.empty())));
+                        observed.authority(),
+                        codec.write(
+                                observed.authority(), new CaState(issuer.issueCa(now), previous, Optional.empty())));
             case CertificateStep.PublishTrust(List<X509Certificate> bundle) ->
-                seen.trust().publish(bundle);
+                observed.trust().publish(bundle);
             case CertificateStep.NoteTrusted(Instant since) -> {
-                Authority authority = authority(seen);
-                yield secrets.replace(names.write(
-                        seen.authority(), new Authority(authority.newest(), authority.previous(), Optional.of(since))));
+                CaState authority = authority(observed);
+                yield secrets.replace(codec.write(
+                        observed.authority(),
+                        new CaState(authority.newest(), authority.previous(), Optional.of(since))));
             }
             case CertificateStep.IssueServing() -> {
-                Authority authority = authority(seen);
+                CaState authority = authority(observed);
                 yield write(
-                        seen.serving(),
-                        names.write(
-                                seen.serving(),
-                                new Serving(issuer.serving(authority.newest(), now), authority.bundle())));
+                        observed.serving(),
+                        codec.write(
+                                observed.serving(),
+                                new ServingCertificate(
+                                        issuer.issueCertificate(authority.newest(), now), authority.bundle())));
             }
             case CertificateStep.DropPrevious() -> {
-                Authority authority = authority(seen);
-                yield secrets.replace(names.write(
-                        seen.authority(), new Authority(authority.newest(), List.of(), authority.trustedSince())));
+                CaState authority = authority(observed);
+                yield secrets.replace(codec.write(
+                        observed.authority(), new CaState(authority.newest(), List.of(), authority.trustedSince())));
             }
             case CertificateStep.WriteServingBundle(List<X509Certificate> bundle) ->
-                secrets.replace(names.write(
-                        seen.serving(),
-                        new Serving(seen.state().serving().found().orElseThrow().certificate(), bundle)));
+                secrets.replace(codec.write(
+                        observed.serving(),
+                        new ServingCertificate(
+                                observed.state().serving().found().orElseThrow().certificate(), bundle)));
             case CertificateStep.Wait(Instant _) -> true;
         };
     }
@@ -166,8 +171,8 @@ final class CertificateRotation {
         return before.isEmpty() ? secrets.create(secret) : secrets.replace(secret);
     }
 
-    private static Authority authority(Observation seen) {
-        return seen.state().authority().found().orElseThrow();
+    private static CaState authority(Observation observed) {
+        return observed.state().authority().found().orElseThrow();
     }
 
     private static String name(CertificateStep step) {
@@ -175,9 +180,9 @@ final class CertificateRotation {
     }
 
     /** The places that tell clients which CAs to trust, as they were when this was read. */
-    interface Trust {
+    interface TrustStore {
         /** The common content: absent if there is none yet, unreadable if places differ or one has no bundle. */
-        Stored<List<X509Certificate>> bundle();
+        ReadResult<List<X509Certificate>> bundle();
 
         /** Writes the bundle to all places; false if somebody else changed one first. */
         boolean publish(List<X509Certificate> bundle);

@@ -49,41 +49,40 @@ sealed interface CertificateStep {
     /** Nothing is due before that time, unless somebody changes the objects. */
     record Wait(Instant until) implements CertificateStep {}
 
-    static CertificateStep next(CertificateState state, Instant now, CertificateTerms terms) {
-        Optional<Authority> known = state.authority().found();
-        if (known.isEmpty()
-                || !now.isBefore(terms.renewalOf(known.get().newest().certificate()))) {
+    static CertificateStep next(CertificateState state, Instant now, CertificateSpec spec) {
+        Optional<CaState> known = state.authority().found();
+        if (known.isEmpty() || !now.isBefore(spec.renewalOf(known.get().newest().certificate()))) {
             return new IssueAuthority(stillNeeded(state, now));
         }
-        Authority authority = known.get();
+        CaState authority = known.get();
         X509Certificate newest = authority.newest().certificate();
-        boolean configured = !(state.trust() instanceof Stored.Absent);
+        boolean configured = !(state.trust() instanceof ReadResult.Absent);
         if (configured && !same(state.trust().found(), authority.bundle())) {
             return new PublishTrust(authority.bundle());
         }
-        Optional<Serving> served = state.serving().found();
-        if (served.isEmpty() || !served.get().accepted(authority.bundle(), terms.holder(), now)) {
+        Optional<ServingCertificate> served = state.serving().found();
+        if (served.isEmpty() || !served.get().isAccepted(authority.bundle(), spec.subject(), now)) {
             return new IssueServing();
         }
         if (configured && authority.trustedSince().isEmpty()) {
             return new NoteTrusted(now);
         }
-        Serving serving = served.get();
-        Instant servingRenewal = terms.renewalOf(serving.certificate().certificate());
-        Instant next = earlier(servingRenewal, terms.renewalOf(newest));
-        if (!serving.issuedBy(newest)) {
+        ServingCertificate serving = served.get();
+        Instant servingRenewal = spec.renewalOf(serving.certificate().certificate());
+        Instant next = earlier(servingRenewal, spec.renewalOf(newest));
+        if (!serving.isIssuedBy(newest)) {
             Optional<Instant> swap = authority
                     .trustedSince()
-                    .map(since -> since.plus(terms.times().trust()));
+                    .map(since -> since.plus(spec.times().trustWait()));
             if (swap.isPresent() && !now.isBefore(swap.get())) {
                 return new IssueServing();
             }
-            next = swap.orElse(terms.renewalOf(newest));
-        } else if (!now.isBefore(servingRenewal) || !serving.hasHostsOf(terms.holder())) {
+            next = swap.orElse(spec.renewalOf(newest));
+        } else if (!now.isBefore(servingRenewal) || !serving.hasHostsOf(spec.subject())) {
             return new IssueServing();
         } else if (!authority.previous().isEmpty()) {
-            Instant drop = terms.issuedAt(serving.certificate().certificate())
-                    .plus(terms.times().serve());
+            Instant drop = spec.issuedAt(serving.certificate().certificate())
+                    .plus(spec.times().serveWait());
             if (!now.isBefore(drop)) {
                 return new DropPrevious();
             }
@@ -96,10 +95,10 @@ sealed interface CertificateStep {
 
     /** The CAs that signed the served certificate, wherever they are stored, and the newest one if it is valid. */
     private static List<X509Certificate> stillNeeded(CertificateState state, Instant now) {
-        Optional<Serving> serving = state.serving().found();
+        Optional<ServingCertificate> serving = state.serving().found();
         Stream<X509Certificate> found = Stream.of(
-                        state.authority().found().map(Authority::bundle),
-                        serving.map(Serving::bundle),
+                        state.authority().found().map(CaState::bundle),
+                        serving.map(ServingCertificate::bundle),
                         state.trust().found())
                 .flatMap(Optional::stream)
                 .flatMap(List::stream);
@@ -108,13 +107,13 @@ sealed interface CertificateStep {
         return found.distinct()
                 .filter(authority -> now.isBefore(authority.getNotAfter().toInstant()))
                 .filter(authority -> newest.filter(authority::equals).isPresent()
-                        || serving.filter(each -> each.issuedBy(authority)).isPresent())
+                        || serving.filter(each -> each.isIssuedBy(authority)).isPresent())
                 .toList();
     }
 
-    private static boolean same(Optional<List<X509Certificate>> there, List<X509Certificate> wanted) {
+    private static boolean same(Optional<List<X509Certificate>> actual, List<X509Certificate> wanted) {
         Set<X509Certificate> set = new HashSet<>(wanted);
-        return there.filter(list -> list.size() == wanted.size() && set.containsAll(list))
+        return actual.filter(list -> list.size() == wanted.size() && set.containsAll(list))
                 .isPresent();
     }
 
@@ -128,5 +127,7 @@ sealed interface CertificateStep {
      * @param trust the CAs that clients trust: see {@link Trust#bundle}
      */
     record CertificateState(
-            Stored<List<X509Certificate>> trust, Stored<Serving> serving, Stored<Authority> authority) {}
+            ReadResult<List<X509Certificate>> trust,
+            ReadResult<ServingCertificate> serving,
+            ReadResult<CaState> authority) {}
 }

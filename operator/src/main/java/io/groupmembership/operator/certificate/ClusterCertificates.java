@@ -10,7 +10,7 @@ import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Security;
-import io.groupmembership.operator.certificate.CertificateRotation.Trust;
+import io.groupmembership.operator.certificate.CertificateRotation.TrustStore;
 import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.protocol.tls.CertificateLife;
@@ -33,22 +33,22 @@ import java.util.stream.Stream;
  * bundle of CAs with which members verify the nodes. If the spec names the user's own Secrets, they are only read, and
  * only the bundle is written.
  *
- * <p>A new CA is in every bundle before it signs anything: see {@link CertificateStep} and {@link CertificateUse}.
+ * <p>A new CA is in every bundle before it signs anything: see {@link CertificateStep} and {@link CertificateMigration}.
  */
 public final class ClusterCertificates {
     private static final String SECRET_SUFFIX = "-node-tls";
 
     /** The prefix of the names of the ConfigMaps with CAs. */
-    static final String BUNDLE = "groupmembership-ca.";
+    static final String BUNDLE_PREFIX = "groupmembership-ca.";
 
-    private static final Duration LONGEST = Duration.ofMinutes(1);
-    private static final Duration AFTER_A_FAULT = Duration.ofSeconds(5);
+    private static final Duration MAX_RECONCILE_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-    private final OwnedSecrets secrets;
-    private final CertificateSecrets nodeSecrets;
-    private final CertificateSecrets operatorSecrets;
+    private final OwnedSecretStore secrets;
+    private final CertificateSecretCodec nodeSecrets;
+    private final CertificateSecretCodec operatorSecrets;
     private final List<Client> clients;
-    private final PublishedBundle published;
+    private final CaBundlePublisher publisher;
     private final Supplier<Set<String>> namespaces;
     private final Function<List<String>, CertificateRotation> rotationWith;
     private final InstantSource clock;
@@ -56,7 +56,7 @@ public final class ClusterCertificates {
     private CertificateRotation rotation;
 
     /** During a move, the namespaces have more CAs than the rotation knows, so it leaves them alone. */
-    private boolean moving;
+    private boolean migrating;
 
     /**
      * @param owner the metadata of objects that are deleted with the cluster
@@ -70,24 +70,26 @@ public final class ClusterCertificates {
             Supplier<Set<String>> namespaces,
             CertificateTimes times,
             InstantSource clock) {
-        ClusterHolders holders = new ClusterHolders(owner.getNamespace(), cluster);
-        this.secrets = new OwnedSecrets(client, owner);
-        this.nodeSecrets = holders.nodeSecrets();
-        this.operatorSecrets = holders.operatorSecrets();
-        this.published = new PublishedBundle(client, watched, owner.getNamespace(), cluster);
+        ClusterCertificateSubjects subjects = new ClusterCertificateSubjects(owner.getNamespace(), cluster);
+        this.secrets = new OwnedSecretStore(client, owner);
+        this.nodeSecrets = subjects.nodeSecrets();
+        this.operatorSecrets = subjects.operatorSecrets();
+        this.publisher = new CaBundlePublisher(client, watched, owner.getNamespace(), cluster);
         this.namespaces = namespaces;
         this.clients = List.of(
-                new Client(operatorSecrets, CertificateTerms.of(ClusterHolders.operator(), times)),
-                new Client(holders.collectorSecrets(), CertificateTerms.of(ClusterHolders.collector(), times)));
+                new Client(operatorSecrets, CertificateSpec.of(ClusterCertificateSubjects.operator(), times)),
+                new Client(
+                        subjects.collectorSecrets(),
+                        CertificateSpec.of(ClusterCertificateSubjects.collector(), times)));
         this.clock = clock;
         this.rotationWith = names -> new CertificateRotation(
                 "certificates of " + owner.getNamespace() + "/" + cluster,
                 secrets,
                 nodeSecrets,
-                () -> new Bundles(
+                () -> new ClusterTrustStore(
                         secrets.secret(nodeSecrets.servingName()),
-                        moving ? published.none() : published.read(namespaces.get())),
-                CertificateTerms.of(holders.nodes(names), times),
+                        migrating ? publisher.none() : publisher.read(namespaces.get())),
+                CertificateSpec.of(subjects.nodes(names), times),
                 clock);
         this.rotation = rotationWith.apply(certificateNames);
     }
@@ -99,8 +101,8 @@ public final class ClusterCertificates {
 
     /** The names of the Secrets that the operator creates for a cluster's certificates. */
     public static List<String> secrets(String namespace, String cluster) {
-        ClusterHolders holders = new ClusterHolders(namespace, cluster);
-        return Stream.of(holders.nodeSecrets(), holders.operatorSecrets(), holders.collectorSecrets())
+        ClusterCertificateSubjects subjects = new ClusterCertificateSubjects(namespace, cluster);
+        return Stream.of(subjects.nodeSecrets(), subjects.operatorSecrets(), subjects.collectorSecrets())
                 .flatMap(names -> Stream.of(names.authorityName(), names.servingName()))
                 .distinct()
                 .toList();
@@ -108,14 +110,14 @@ public final class ClusterCertificates {
 
     /** The ConfigMap with the CAs of a cluster. Each namespace that has members gets a copy. */
     public static String bundleName(String clusterNamespace, String cluster) {
-        return BUNDLE + clusterNamespace + "." + cluster;
+        return BUNDLE_PREFIX + clusterNamespace + "." + cluster;
     }
 
     /**
      * The ConfigMaps with the CAs of all clusters. They have no owner, because an owner must be in the same namespace.
      */
     public static List<ConfigMap> bundles(KubernetesClient client, WatchedNamespaces watched) {
-        return PublishedBundle.all(client, watched);
+        return CaBundlePublisher.all(client, watched);
     }
 
     /**
@@ -137,38 +139,38 @@ public final class ClusterCertificates {
      * @param targetFault the same for those in the spec, if the nodes don't use them yet
      * @param failure why the operator's own certificates could not be issued or renewed
      * @param unpublished the namespaces with members that the CAs could not be written to, each with the reason
-     * @param again when to reconcile again, after a minute at most
+     * @param requeueAfter when to reconcile again, after a minute at most
      */
     public record Outcome(
             Optional<Credentials> credentials,
             Optional<String> fault,
-            CertificateUse.Target target,
+            CertificateMigration.Target target,
             Optional<String> targetFault,
             Optional<String> failure,
             List<String> unpublished,
             Optional<Finding> overdue,
-            Duration again) {
+            Duration requeueAfter) {
         /** Of a cluster without certificates. */
         public static final Outcome NONE = new Outcome(
                 Optional.empty(),
                 Optional.empty(),
-                CertificateUse.Target.UNKNOWN,
+                CertificateMigration.Target.UNKNOWN,
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
-                LONGEST);
+                MAX_RECONCILE_INTERVAL);
 
-        private static Outcome unread(String why) {
+        private static Outcome unreadable(String cause) {
             return new Outcome(
                     Optional.empty(),
                     Optional.empty(),
-                    CertificateUse.Target.UNKNOWN,
+                    CertificateMigration.Target.UNKNOWN,
                     Optional.empty(),
-                    Optional.of("the certificates can't be read: " + why),
+                    Optional.of("the certificates can't be read: " + cause),
                     List.of(),
                     Optional.of(overdue(Status.UNKNOWN, "NotChecked", "")),
-                    AFTER_A_FAULT);
+                    RETRY_DELAY);
         }
 
         private static Finding overdue(Status status, String reason, String message) {
@@ -181,24 +183,27 @@ public final class ClusterCertificates {
      *
      * @param hosts the names at which nodes are called
      */
-    public Outcome reconcile(Security security, CertificateUse use, List<String> hosts) {
+    public Outcome reconcile(Security security, CertificateMigration migration, List<String> hosts) {
         try {
-            return reconcileOrThrow(security, use, hosts);
+            return reconcileOrThrow(security, migration, hosts);
         } catch (KubernetesClientException e) {
-            return Outcome.unread(ApiError.message(e));
+            return Outcome.unreadable(ApiError.message(e));
         }
     }
 
-    private Outcome reconcileOrThrow(Security security, CertificateUse use, List<String> hosts) {
-        CertificateUse wanted = CertificateUse.of(security);
-        moving = !use.equals(wanted);
-        Renewal renewal = use.source().isEmpty() || wanted.source().isEmpty() ? renew(security) : new Renewal(LONGEST);
-        CertificateSet used = read(use.source(), security, hosts);
-        CertificateSet target = use.source().equals(wanted.source()) ? used : read(wanted.source(), security, hosts);
+    private Outcome reconcileOrThrow(Security security, CertificateMigration migration, List<String> hosts) {
+        CertificateMigration wanted = CertificateMigration.of(security);
+        migrating = !migration.equals(wanted);
+        Renewal renewal = migration.source().isEmpty() || wanted.source().isEmpty()
+                ? renew(security)
+                : new Renewal(MAX_RECONCILE_INTERVAL);
+        LoadedCertificates used = read(migration.source(), security, hosts);
+        LoadedCertificates target =
+                migration.source().equals(wanted.source()) ? used : read(wanted.source(), security, hosts);
         List<X509Certificate> trusted = used.bundle();
         boolean same = true;
-        if (moving) {
-            PublishedBundle.Copies copies = published.read(namespaces.get());
+        if (migrating) {
+            CaBundlePublisher.Copies copies = publisher.read(namespaces.get());
             // the user may have deleted the Secret that the nodes still use
             same = Set.copyOf(target.bundle()).equals(Set.copyOf(trusted.isEmpty() ? copies.own() : trusted));
             trusted = Stream.of(copies.own(), trusted, target.isUsable() ? target.bundle() : List.<X509Certificate>of())
@@ -206,23 +211,23 @@ public final class ClusterCertificates {
                     .distinct()
                     .toList();
             copies.publish(trusted);
-        } else if (use.source().isPresent() && !trusted.isEmpty()) {
-            published.read(namespaces.get()).publish(trusted);
+        } else if (migration.source().isPresent() && !trusted.isEmpty()) {
+            publisher.read(namespaces.get()).publish(trusted);
         }
-        List<String> unpublished = published.skipped();
+        List<String> unpublished = publisher.skipped();
         List<X509Certificate> bundle = trusted;
         return new Outcome(
                 used.credentials().map(own -> new Credentials(own.key(), own.chain(), bundle)),
                 used.fault(),
-                new CertificateUse.Target(target.isUsable(), same, unpublished.isEmpty() ? bundle.size() : 0),
+                new CertificateMigration.Target(target.isUsable(), same, unpublished.isEmpty() ? bundle.size() : 0),
                 target.fault(),
                 renewal.failure(),
                 unpublished,
                 Optional.of(overdue(used)),
-                moving || used.fault().isPresent() ? AFTER_A_FAULT : renewal.again());
+                migrating || used.fault().isPresent() ? RETRY_DELAY : renewal.requeueAfter());
     }
 
-    private Finding overdue(CertificateSet used) {
+    private Finding overdue(LoadedCertificates used) {
         return used.leaves().entrySet().stream()
                 .flatMap(leaf -> new CertificateLife(
                                 leaf.getValue().getNotBefore().toInstant(),
@@ -235,13 +240,13 @@ public final class ClusterCertificates {
                 .orElseGet(() -> Outcome.overdue(Status.FALSE, "NotOverdue", ""));
     }
 
-    private record Renewal(Duration again, Optional<String> failure) {
-        Renewal(Duration again) {
-            this(again, Optional.empty());
+    private record Renewal(Duration requeueAfter, Optional<String> failure) {
+        Renewal(Duration requeueAfter) {
+            this(requeueAfter, Optional.empty());
         }
 
-        Renewal(String why) {
-            this(AFTER_A_FAULT, Optional.of("the certificates can't be issued or renewed: " + why));
+        Renewal(String cause) {
+            this(RETRY_DELAY, Optional.of("the certificates can't be issued or renewed: " + cause));
         }
     }
 
@@ -252,15 +257,16 @@ public final class ClusterCertificates {
             rotation = rotationWith.apply(certificateNames);
         }
         try {
-            Duration again = rotation.reconcile();
-            clients.forEach(this::issue);
-            return rotation.stuck().map(Renewal::new).orElseGet(() -> new Renewal(again));
+            Duration requeueAfter = rotation.reconcile();
+            clients.forEach(this::issueIfDue);
+            return rotation.stuckReason().map(Renewal::new).orElseGet(() -> new Renewal(requeueAfter));
         } catch (KubernetesClientException e) {
             return new Renewal(ApiError.message(e));
         }
     }
 
-    private CertificateSet read(Optional<CertificateUse.UserSecrets> source, Security security, List<String> hosts) {
+    private LoadedCertificates read(
+            Optional<CertificateMigration.UserSecrets> source, Security security, List<String> hosts) {
         return source.map(theirs -> UserCertificates.read(
                         named("nodeSecretName", theirs.nodes()),
                         named("operatorSecretName", theirs.operator()),
@@ -270,28 +276,32 @@ public final class ClusterCertificates {
                 .orElseGet(this::readOwn);
     }
 
-    private UserCertificates.Named named(String field, String secret) {
-        return new UserCertificates.Named(field, secret, secrets.secret(secret));
+    private UserCertificates.NamedSecret named(String field, String secret) {
+        return new UserCertificates.NamedSecret(field, secret, secrets.secret(secret));
     }
 
     /** A client of the nodes, and the Secret with its certificate. */
-    private record Client(CertificateSecrets secrets, CertificateTerms terms) {}
+    private record Client(CertificateSecretCodec secrets, CertificateSpec spec) {}
 
-    private void issue(Client client) {
+    private void issueIfDue(Client client) {
         Optional<Secret> before = secrets.secret(client.secrets().servingName());
-        Optional<Serving> nodes = read(nodeSecrets);
-        Optional<Authority> authority = nodeSecrets
-                .authority(secrets.secret(nodeSecrets.authorityName()))
-                .found();
+        Optional<ServingCertificate> nodes = read(nodeSecrets);
+        Optional<CaState> authority =
+                nodeSecrets.readCa(secrets.secret(nodeSecrets.authorityName())).found();
         Instant now = clock.instant();
         if (authority.isEmpty()
                 || nodes.isEmpty()
                 || !isDue(
-                        client.secrets().serving(before).found(), nodes.get(), authority.get(), client.terms(), now)) {
+                        client.secrets().readCertificate(before).found(),
+                        nodes.get(),
+                        authority.get(),
+                        client.spec(),
+                        now)) {
             return;
         }
-        Serving issued = new Serving(
-                new CertificateIssuer(client.terms()).serving(authority.get().newest(), now),
+        ServingCertificate issued = new ServingCertificate(
+                new CertificateIssuer(client.spec())
+                        .issueCertificate(authority.get().newest(), now),
                 authority.get().bundle());
         Secret secret = client.secrets().write(before, issued);
         boolean _ = before.isEmpty() ? secrets.create(secret) : secrets.replace(secret);
@@ -302,23 +312,27 @@ public final class ClusterCertificates {
      * because the nodes trust it by then.
      */
     static boolean isDue(
-            Optional<Serving> client, Serving nodes, Authority authority, CertificateTerms terms, Instant now) {
+            Optional<ServingCertificate> client,
+            ServingCertificate nodes,
+            CaState authority,
+            CertificateSpec spec,
+            Instant now) {
         X509Certificate newest = authority.newest().certificate();
-        if (client.isEmpty() || !client.get().accepted(authority.bundle(), terms.holder(), now)) {
+        if (client.isEmpty() || !client.get().isAccepted(authority.bundle(), spec.subject(), now)) {
             return true;
         }
-        boolean old = !now.isBefore(terms.renewalOf(client.get().certificate().certificate()));
-        return nodes.issuedBy(newest) && (old || !client.get().issuedBy(newest));
+        boolean old = !now.isBefore(spec.renewalOf(client.get().certificate().certificate()));
+        return nodes.isIssuedBy(newest) && (old || !client.get().isIssuedBy(newest));
     }
 
-    private CertificateSet readOwn() {
-        Optional<Serving> nodes = read(nodeSecrets);
-        Optional<KeyedCertificate> own = read(operatorSecrets).map(Serving::certificate);
-        List<X509Certificate> bundle = nodes.map(Serving::bundle).orElse(List.of());
+    private LoadedCertificates readOwn() {
+        Optional<ServingCertificate> nodes = read(nodeSecrets);
+        Optional<KeyedCertificate> own = read(operatorSecrets).map(ServingCertificate::certificate);
+        List<X509Certificate> bundle = nodes.map(ServingCertificate::bundle).orElse(List.of());
         if (bundle.isEmpty() || own.isEmpty()) {
-            return new CertificateSet(bundle, Optional.empty(), Map.of(), Optional.empty());
+            return new LoadedCertificates(bundle, Optional.empty(), Map.of(), Optional.empty());
         }
-        return new CertificateSet(
+        return new LoadedCertificates(
                 bundle,
                 Optional.of(new Credentials(own.get().key(), List.of(own.get().certificate()), bundle)),
                 Map.of(
@@ -328,40 +342,45 @@ public final class ClusterCertificates {
                 Optional.empty());
     }
 
-    private Optional<Serving> read(CertificateSecrets names) {
-        return names.serving(secrets.secret(names.servingName())).found();
+    private Optional<ServingCertificate> read(CertificateSecretCodec names) {
+        return names.readCertificate(secrets.secret(names.servingName())).found();
     }
 
     /** The places with trusted CAs: next to the nodes' certificate, and in the members' namespaces. */
-    private final class Bundles implements Trust {
+    private final class ClusterTrustStore implements TrustStore {
         private final Optional<Secret> nodes;
-        private final PublishedBundle.Copies copies;
+        private final CaBundlePublisher.Copies copies;
 
-        Bundles(Optional<Secret> nodes, PublishedBundle.Copies copies) {
+        ClusterTrustStore(Optional<Secret> nodes, CaBundlePublisher.Copies copies) {
             this.nodes = nodes;
             this.copies = copies;
         }
 
         @Override
-        public Stored<List<X509Certificate>> bundle() {
+        public ReadResult<List<X509Certificate>> bundle() {
             List<List<X509Certificate>> all = new ArrayList<>(copies.bundles());
-            nodeSecrets.serving(nodes).found().map(Serving::bundle).ifPresent(all::add);
+            nodeSecrets
+                    .readCertificate(nodes)
+                    .found()
+                    .map(ServingCertificate::bundle)
+                    .ifPresent(all::add);
             if (all.isEmpty()) {
-                return new Stored.Absent<>();
+                return new ReadResult.Absent<>();
             }
             return all.stream().distinct().count() == 1 && !all.getFirst().isEmpty()
-                    ? new Stored.Present<>(all.getFirst())
-                    : new Stored.Unreadable<>("the bundle is missing, or differs between places");
+                    ? new ReadResult.Present<>(all.getFirst())
+                    : new ReadResult.Unreadable<>("the bundle is missing, or differs between places");
         }
 
         @Override
         public boolean publish(List<X509Certificate> bundle) {
-            Optional<Serving> served = nodeSecrets.serving(nodes).found();
+            Optional<ServingCertificate> served =
+                    nodeSecrets.readCertificate(nodes).found();
             boolean same = served.isEmpty() || served.get().bundle().equals(bundle);
             copies.publish(bundle);
             return same
                     || secrets.replace(nodeSecrets.write(
-                            nodes, new Serving(served.orElseThrow().certificate(), bundle)));
+                            nodes, new ServingCertificate(served.orElseThrow().certificate(), bundle)));
         }
     }
 }

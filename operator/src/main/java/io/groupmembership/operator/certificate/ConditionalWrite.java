@@ -10,7 +10,7 @@ final class ConditionalWrite {
     private ConditionalWrite() {}
 
     /** False if the object has changed or exists already (409), the patch's test failed (422), or it is gone (404). */
-    static boolean done(Runnable write) {
+    static boolean tryWrite(Runnable write) {
         try {
             write.run();
             return true;

@@ -27,14 +27,14 @@ final class UserCertificates {
     private UserCertificates() {}
 
     /** A Secret, and the field of {@code spec.security} that names it. */
-    record Named(String field, String name, Optional<Secret> secret) {}
+    record NamedSecret(String field, String name, Optional<Secret> secret) {}
 
     /**
      * @param hosts the names at which nodes are called
      * @param identifiesCallers whether the nodes need a user name for the operator
      */
-    static CertificateSet read(
-            Named nodes, Named operator, List<String> hosts, boolean identifiesCallers, Instant now) {
+    static LoadedCertificates read(
+            NamedSecret nodes, NamedSecret operator, List<String> hosts, boolean identifiesCallers, Instant now) {
         List<X509Certificate> bundle = List.of();
         Optional<Credentials> credentials = Optional.empty();
         Map<String, X509Certificate> leaves = new HashMap<>();
@@ -52,89 +52,92 @@ final class UserCertificates {
                     && DistinguishedName.ofSubject(own.chain().getFirst())
                             .commonName()
                             .isEmpty()) {
-                throw new Fault(operator, "tls.crt needs exactly one common name (CN)");
+                throw new InvalidSecretException(operator, "tls.crt needs exactly one common name (CN)");
             }
-            return new CertificateSet(bundle, credentials, leaves, Optional.empty());
-        } catch (Fault fault) {
-            return new CertificateSet(bundle, credentials, leaves, Optional.ofNullable(fault.getMessage()));
+            return new LoadedCertificates(bundle, credentials, leaves, Optional.empty());
+        } catch (InvalidSecretException fault) {
+            return new LoadedCertificates(bundle, credentials, leaves, Optional.ofNullable(fault.getMessage()));
         }
     }
 
-    private static List<X509Certificate> certificates(Named named, String file) throws Fault {
+    private static List<X509Certificate> certificates(NamedSecret named, String file) throws InvalidSecretException {
         try {
             return Pem.certificates(text(named, file));
         } catch (GeneralSecurityException e) {
-            throw new Fault(named, file + " " + e.getMessage());
+            throw new InvalidSecretException(named, file + " " + e.getMessage());
         }
     }
 
-    private static Credentials credentials(Named named, List<X509Certificate> bundle) throws Fault {
+    private static Credentials credentials(NamedSecret named, List<X509Certificate> bundle)
+            throws InvalidSecretException {
         List<X509Certificate> chain = certificates(named, "tls.crt");
         try {
             PrivateKey key = Pem.key(
                     text(named, "tls.key"), chain.getFirst().getPublicKey().getAlgorithm());
             if (!Pem.isKeyOf(chain.getFirst(), key)) {
-                throw new Fault(named, "tls.key is not the key of the first certificate in tls.crt");
+                throw new InvalidSecretException(named, "tls.key is not the key of the first certificate in tls.crt");
             }
             return new Credentials(key, chain, bundle);
         } catch (GeneralSecurityException e) {
-            throw new Fault(named, "tls.key " + e.getMessage());
+            throw new InvalidSecretException(named, "tls.key " + e.getMessage());
         }
     }
 
-    private static String text(Named named, String file) throws Fault, GeneralSecurityException {
-        String text =
-                CertificateSecrets.text(named.secret().orElseThrow(() -> new Fault(named, "it does not exist")), file);
+    private static String text(NamedSecret named, String file) throws InvalidSecretException, GeneralSecurityException {
+        String text = CertificateSecretCodec.text(
+                named.secret().orElseThrow(() -> new InvalidSecretException(named, "it does not exist")), file);
         if (text.isEmpty()) {
-            throw new Fault(named, file + " is missing or empty");
+            throw new InvalidSecretException(named, file + " is missing or empty");
         }
         return text;
     }
 
     private static void check(
-            Named named, Credentials credentials, String group, Set<CertificateUsage> usages, Instant now)
-            throws Fault {
+            NamedSecret named, Credentials credentials, String group, Set<CertificateUsage> usages, Instant now)
+            throws InvalidSecretException {
         X509Certificate leaf = credentials.chain().getFirst();
         if (now.isAfter(leaf.getNotAfter().toInstant())) {
-            throw new Fault(named, "tls.crt expired at " + leaf.getNotAfter().toInstant());
+            throw new InvalidSecretException(
+                    named, "tls.crt expired at " + leaf.getNotAfter().toInstant());
         }
         if (now.isBefore(leaf.getNotBefore().toInstant())) {
-            throw new Fault(
+            throw new InvalidSecretException(
                     named, "tls.crt is not valid before " + leaf.getNotBefore().toInstant());
         }
         if (!DistinguishedName.ofSubject(leaf).organizations().contains(group)) {
-            throw new Fault(named, "tls.crt lacks the organization (O) " + group);
+            throw new InvalidSecretException(named, "tls.crt lacks the organization (O) " + group);
         }
         try {
             for (CertificateUsage usage : CertificateUsage.values()) {
                 if (usages.contains(usage) && !usage.isAllowedBy(leaf)) {
-                    throw new Fault(
+                    throw new InvalidSecretException(
                             named, "tls.crt lacks the usage " + usage.name().toLowerCase(Locale.ROOT) + " auth");
                 }
             }
             GivenTls.trusting(credentials.bundle())
                     .checkClientTrusted(credentials.chain().toArray(X509Certificate[]::new), "UNKNOWN");
         } catch (GeneralSecurityException e) {
-            throw new Fault(
+            throw new InvalidSecretException(
                     named,
                     "the CAs in the nodes' ca.crt do not accept tls.crt: use one CA for both Secrets, and put"
                             + " intermediate certificates into tls.crt (" + e.getMessage() + ")");
         }
     }
 
-    private static void checkHosts(Named named, X509Certificate leaf, List<String> hosts) throws Fault {
-        Set<String> names = Serving.hosts(leaf).stream()
+    private static void checkHosts(NamedSecret named, X509Certificate leaf, List<String> hosts)
+            throws InvalidSecretException {
+        Set<String> names = ServingCertificate.hosts(leaf).stream()
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         for (String host : hosts) {
             if (!names.contains(host) && !names.contains("*" + host.substring(host.indexOf('.')))) {
-                throw new Fault(named, "tls.crt lacks the name " + host);
+                throw new InvalidSecretException(named, "tls.crt lacks the name " + host);
             }
         }
     }
 
-    private static final class Fault extends Exception {
-        Fault(Named named, String what) {
+    private static final class InvalidSecretException extends Exception {
+        InvalidSecretException(NamedSecret named, String what) {
             super("Secret " + named.name() + " (spec.security." + named.field() + "): " + what);
         }
     }

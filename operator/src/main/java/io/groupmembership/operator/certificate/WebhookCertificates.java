@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhook;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfiguration;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.certificates.Pem;
-import io.groupmembership.operator.certificate.CertificateRotation.Trust;
+import io.groupmembership.operator.certificate.CertificateRotation.TrustStore;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -18,13 +18,13 @@ import java.util.Optional;
 public final class WebhookCertificates {
     private final CertificateRotation rotation;
 
-    WebhookCertificates(CertificateObjects objects, CertificateTerms terms, InstantSource clock) {
+    WebhookCertificates(WebhookCertificateStore objects, CertificateSpec spec, InstantSource clock) {
         rotation = new CertificateRotation(
                 "webhook certificate",
                 objects,
-                CertificateSecrets.WEBHOOK,
-                () -> new Configured(objects, objects.configuration()),
-                terms,
+                CertificateSecretCodec.WEBHOOK,
+                () -> new WebhookTrustStore(objects, objects.configuration()),
+                spec,
                 clock);
     }
 
@@ -32,8 +32,8 @@ public final class WebhookCertificates {
     public static WebhookCertificates of(
             KubernetesClient client, String namespace, CertificateTimes times, InstantSource clock) {
         return new WebhookCertificates(
-                new KubernetesCertificateObjects(client, namespace),
-                CertificateTerms.of(CertificateTerms.webhook(namespace), times),
+                new KubernetesWebhookCertificateStore(client, namespace),
+                CertificateSpec.of(CertificateSpec.webhook(namespace), times),
                 clock);
     }
 
@@ -43,12 +43,13 @@ public final class WebhookCertificates {
     }
 
     /** The CA bundle in the webhook's configuration. */
-    private record Configured(CertificateObjects objects, Optional<MutatingWebhookConfiguration> configuration)
-            implements Trust {
+    private record WebhookTrustStore(
+            WebhookCertificateStore objects, Optional<MutatingWebhookConfiguration> configuration)
+            implements TrustStore {
         @Override
-        public Stored<List<X509Certificate>> bundle() {
+        public ReadResult<List<X509Certificate>> bundle() {
             if (configuration.isEmpty() || configuration.get().getWebhooks().isEmpty()) {
-                return new Stored.Absent<>();
+                return new ReadResult.Absent<>();
             }
             List<String> bundles = configuration.get().getWebhooks().stream()
                     .map(MutatingWebhook::getClientConfig)
@@ -56,19 +57,19 @@ public final class WebhookCertificates {
                     .distinct()
                     .toList();
             if (bundles.size() != 1 || bundles.getFirst().isEmpty()) {
-                return new Stored.Unreadable<>("the bundle is missing, or differs between webhooks");
+                return new ReadResult.Unreadable<>("the bundle is missing, or differs between webhooks");
             }
             try {
-                return new Stored.Present<>(Pem.readCertificates(
+                return new ReadResult.Present<>(Pem.readCertificates(
                         new String(Base64.getDecoder().decode(bundles.getFirst()), StandardCharsets.US_ASCII)));
             } catch (GeneralSecurityException | IllegalArgumentException e) {
-                return new Stored.Unreadable<>("the bundle can't be read");
+                return new ReadResult.Unreadable<>("the bundle can't be read");
             }
         }
 
         @Override
         public boolean publish(List<X509Certificate> bundle) {
-            return objects.trust(
+            return objects.patchCaBundle(
                     configuration.orElseThrow(),
                     Base64.getEncoder().encodeToString(Pem.certificates(bundle).getBytes(StandardCharsets.US_ASCII)));
         }

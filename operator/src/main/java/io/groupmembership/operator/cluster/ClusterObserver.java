@@ -17,9 +17,16 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec.StartFrom;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Storage;
+import io.groupmembership.operator.cluster.manifests.NodeManifests;
+import io.groupmembership.operator.cluster.manifests.NodeTopologySpread;
+import io.groupmembership.operator.cluster.manifests.OutdatedPodDetector;
+import io.groupmembership.operator.cluster.plan.ClusterIdentity;
+import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.cluster.plan.ClusterObservation;
+import io.groupmembership.operator.cluster.plan.NodeObservation;
 import io.groupmembership.operator.kubernetes.ClusterKey;
-import io.groupmembership.operator.kubernetes.Ownership;
-import io.groupmembership.operator.node.NodeHttp;
+import io.groupmembership.operator.kubernetes.OwnershipGuard;
+import io.groupmembership.operator.node.NodeHttpClient;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
@@ -59,35 +66,35 @@ final class ClusterObserver {
      * @param identities the Secrets with the cluster's identity
      * @param http the client that was used for the nodes
      */
-    record Observed(
+    record Snapshot(
             ClusterObservation observation,
             Map<String, Pod> pods,
             Optional<StatefulSet> statefulSet,
-            List<PersistentVolumeClaim> claims,
+            List<PersistentVolumeClaim> pvcs,
             List<Secret> identities,
-            NodeHttp http) {
+            NodeHttpClient http) {
         Optional<String> address(String nodeId) {
             return Optional.ofNullable(pods.get(nodeId))
                     .map(pod -> pod.getStatus().getPodIP());
         }
 
-        Optional<PersistentVolumeClaim> claim(int ordinal) {
-            String name = observation.names().claim(ordinal);
-            return claims.stream()
-                    .filter(claim -> claim.getMetadata().getName().equals(name))
+        Optional<PersistentVolumeClaim> pvc(int ordinal) {
+            String name = observation.names().pvc(ordinal);
+            return pvcs.stream()
+                    .filter(pvc -> pvc.getMetadata().getName().equals(name))
                     .findFirst();
         }
 
         /** What the smallest claim of the nodes requests. */
-        Optional<Quantity> smallestClaim() {
+        Optional<Quantity> smallestPvcSize() {
             return IntStream.range(0, observation.statefulSetReplicas().orElse(0))
-                    .mapToObj(ordinal -> claim(ordinal).flatMap(NodeResources::size))
+                    .mapToObj(ordinal -> pvc(ordinal).flatMap(NodeManifests::size))
                     .flatMap(Optional::stream)
                     .min(Comparator.comparing(Quantity::getNumericalAmount));
         }
 
         boolean spreadRelaxed() {
-            return NodeSpread.isRelaxed(statefulSet, observation);
+            return NodeTopologySpread.isRelaxed(statefulSet, observation);
         }
     }
 
@@ -98,7 +105,7 @@ final class ClusterObserver {
                         .inNamespace(names.namespace())
                         .withName(names.statefulSet())
                         .get())
-                .filter(Ownership::isOurs);
+                .filter(OwnershipGuard::isOurs);
     }
 
     /**
@@ -119,7 +126,7 @@ final class ClusterObserver {
     }
 
     /** Base URLs. */
-    static List<URI> readyNodes(Map<String, Pod> pods, NodeHttp http) {
+    static List<URI> readyNodes(Map<String, Pod> pods, NodeHttpClient http) {
         return new TreeMap<>(pods)
                 .values().stream()
                         .filter(pod -> isReady(pod) && pod.getMetadata().getDeletionTimestamp() == null)
@@ -129,33 +136,33 @@ final class ClusterObserver {
     }
 
     /** A StatefulSet finds its claims by name, so a claim without our labels may be a node's volume too. */
-    private List<PersistentVolumeClaim> claims(ClusterNames names) {
+    private List<PersistentVolumeClaim> pvcs(ClusterNames names) {
         var inNamespace = kubernetes.persistentVolumeClaims().inNamespace(names.namespace());
-        Map<String, PersistentVolumeClaim> claims = new TreeMap<>();
+        Map<String, PersistentVolumeClaim> pvcs = new TreeMap<>();
         inNamespace
                 .withLabels(names.selector())
                 .list()
                 .getItems()
-                .forEach(claim -> claims.put(claim.getMetadata().getName(), claim));
+                .forEach(pvc -> pvcs.put(pvc.getMetadata().getName(), pvc));
         for (int ordinal = 0; ordinal < Limits.NODES; ordinal++) {
-            claims.computeIfAbsent(
-                    names.claim(ordinal), name -> inNamespace.withName(name).get());
+            pvcs.computeIfAbsent(
+                    names.pvc(ordinal), name -> inNamespace.withName(name).get());
         }
-        return List.copyOf(claims.values());
+        return List.copyOf(pvcs.values());
     }
 
     /**
      * Adds the nodes that have no claim but may still run: a pod keeps its volume if somebody forces the claim away. It
      * may have lost its labels too, so it is read by name.
      */
-    private Set<Integer> perhapsUsed(ClusterNames names, List<NodeSeen> nodes, Set<Integer> claimed) {
-        Set<Integer> used = new HashSet<>(claimed);
+    private Set<Integer> possiblyInUse(ClusterNames names, List<NodeObservation> nodes, Set<Integer> withPvc) {
+        Set<Integer> used = new HashSet<>(withPvc);
         nodes.stream()
                 .flatMap(node -> node.state().stream())
                 .flatMap(state -> state.peers().stream())
                 .map(peer -> ClusterNames.ordinal(ClusterNames.nodeId(peer.peerId())))
                 .distinct()
-                .filter(ordinal -> !claimed.contains(ordinal))
+                .filter(ordinal -> !withPvc.contains(ordinal))
                 .filter(ordinal -> Optional.ofNullable(kubernetes
                                 .pods()
                                 .inNamespace(names.namespace())
@@ -168,8 +175,8 @@ final class ClusterObserver {
     }
 
     /** By giving a claim the cluster's labels, its creator has asked for the size in the spec. */
-    static boolean followsSpec(ClusterNames names, PersistentVolumeClaim claim) {
-        return Ownership.isOurs(claim) || hasLabels(names, claim);
+    static boolean followsSpec(ClusterNames names, PersistentVolumeClaim pvc) {
+        return OwnershipGuard.isOurs(pvc) || hasLabels(names, pvc);
     }
 
     private static boolean hasLabels(ClusterNames names, HasMetadata object) {
@@ -180,54 +187,53 @@ final class ClusterObserver {
     }
 
     /** @param pods read after the StatefulSet */
-    Observed see(
+    Snapshot observe(
             GroupMembershipCluster cluster,
-            NodeResources wanted,
+            NodeManifests manifests,
             Optional<StatefulSet> statefulSet,
             Map<String, Pod> pods,
-            NodeHttp http) {
+            NodeHttpClient http) {
         ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
-        List<PersistentVolumeClaim> claims = claims(names);
-        List<NodeSeen> nodes =
-                nodes(new NodeAdmin(http), pods, new PodTemplates(statefulSet, revision -> revision(names, revision)));
+        List<PersistentVolumeClaim> pvcs = pvcs(names);
+        List<NodeObservation> nodes = nodes(
+                new NodeAdminClient(http),
+                pods,
+                new OutdatedPodDetector(statefulSet, revision -> revision(names, revision)));
         List<Secret> identities = identities(names);
         ClusterObservation observation = new ClusterObservation(
                 names,
                 cluster.getSpec().replicasOrDefault(),
                 cluster.getSpec().storageOrDefault().whenScaledOrDefault() == Storage.WhenScaled.DELETE,
                 cluster.getSpec().startFrom() == StartFrom.BACKUP,
-                statefulSet.filter(wanted::isApplied).isPresent(),
+                statefulSet.filter(manifests::isApplied).isPresent(),
                 Conditions.holds(cluster.getStatus().conditions(), GroupMembershipClusterStatus.FORMED),
                 Optional.ofNullable(annotations(cluster).get(ApiGroup.RECOVER_FROM_ANNOTATION)),
                 identity(identities),
                 secret(names, names.heartbeatSecret()).isPresent(),
                 statefulSet.map(set -> set.getSpec().getReplicas()),
-                statefulSet.filter(wanted::hasOtherClaims).isPresent()
+                statefulSet.filter(manifests::pvcTemplateDiffers).isPresent()
                         && cluster.getStatus().clusterId() == null,
                 nodes,
                 ordinals(
                         names,
-                        claims,
-                        claim -> mayHaveData(claim) && claim.getMetadata().getDeletionTimestamp() == null),
-                perhapsUsed(names, nodes, ordinals(names, claims, ClusterObserver::mayHaveData)),
-                ordinals(names, claims, claim -> !mayHaveData(claim)),
-                ordinals(
-                        names,
-                        claims,
-                        claim -> mayHaveData(claim) && wanted.isTooSmall(claim) && followsSpec(names, claim)),
-                ordinals(names, claims, claim -> !Ownership.isOurs(claim)));
-        return new Observed(observation, pods, statefulSet, claims, identities, http);
+                        pvcs,
+                        pvc -> mayHaveData(pvc) && pvc.getMetadata().getDeletionTimestamp() == null),
+                possiblyInUse(names, nodes, ordinals(names, pvcs, ClusterObserver::mayHaveData)),
+                ordinals(names, pvcs, pvc -> !mayHaveData(pvc)),
+                ordinals(names, pvcs, pvc -> mayHaveData(pvc) && manifests.isTooSmall(pvc) && followsSpec(names, pvc)),
+                ordinals(names, pvcs, pvc -> !OwnershipGuard.isOurs(pvc)));
+        return new Snapshot(observation, pods, statefulSet, pvcs, identities, http);
     }
 
-    Namesakes namesakes(GroupMembershipCluster cluster, NodeResources wanted) {
-        return Namesakes.read(kubernetes, cluster, wanted);
+    NameConflicts nameConflicts(GroupMembershipCluster cluster, NodeManifests manifests) {
+        return NameConflicts.read(kubernetes, cluster, manifests);
     }
 
     /** Whether the cluster was deleted since the observation began; a new one may have the same name. */
     boolean isReplaced(GroupMembershipCluster cluster) {
-        GroupMembershipCluster there = kubernetes.resource(cluster).get();
-        return there == null
-                || !there.getMetadata().getUid().equals(cluster.getMetadata().getUid());
+        GroupMembershipCluster actual = kubernetes.resource(cluster).get();
+        return actual == null
+                || !actual.getMetadata().getUid().equals(cluster.getMetadata().getUid());
     }
 
     private Optional<ControllerRevision> revision(ClusterNames names, String revision) {
@@ -298,49 +304,50 @@ final class ClusterObserver {
     }
 
     /** Whether it ever had a volume, or waits for one with existing data, such as a snapshot. */
-    static boolean mayHaveData(PersistentVolumeClaim claim) {
-        PersistentVolumeClaimSpec spec = claim.getSpec();
+    static boolean mayHaveData(PersistentVolumeClaim pvc) {
+        PersistentVolumeClaimSpec spec = pvc.getSpec();
         return Stream.of(spec.getVolumeName(), spec.getDataSource(), spec.getDataSourceRef(), spec.getSelector())
                 .anyMatch(Objects::nonNull);
     }
 
     private static Set<Integer> ordinals(
-            ClusterNames names, List<PersistentVolumeClaim> claims, Predicate<PersistentVolumeClaim> which) {
+            ClusterNames names, List<PersistentVolumeClaim> pvcs, Predicate<PersistentVolumeClaim> which) {
         String prefix = "data-" + names.name() + "-";
-        return claims.stream()
+        return pvcs.stream()
                 .filter(which)
-                .map(claim -> claim.getMetadata().getName())
+                .map(pvc -> pvc.getMetadata().getName())
                 .filter(name -> name.startsWith(prefix)
                         && name.substring(prefix.length()).matches("[0-9]{1,2}"))
                 .map(ClusterNames::ordinal)
                 .collect(Collectors.toSet());
     }
 
-    private static List<NodeSeen> nodes(NodeAdmin admin, Map<String, Pod> pods, PodTemplates templates) {
+    private static List<NodeObservation> nodes(
+            NodeAdminClient admin, Map<String, Pod> pods, OutdatedPodDetector templates) {
         // send all requests before waiting for a response
-        List<Asked> asked = pods.values().stream()
-                .map(pod -> new Asked(pod, ask(admin, pod)))
+        List<StateRequest> requests = pods.values().stream()
+                .map(pod -> new StateRequest(pod, requestState(admin, pod)))
                 .toList();
-        return asked.stream().map(one -> node(one, templates)).toList();
+        return requests.stream().map(one -> node(one, templates)).toList();
     }
 
-    private record Asked(Pod pod, CompletableFuture<Optional<RaftState>> answer) {}
+    private record StateRequest(Pod pod, CompletableFuture<Optional<RaftState>> answer) {}
 
-    private static NodeSeen node(Asked asked, PodTemplates templates) {
-        Pod pod = asked.pod;
+    private static NodeObservation node(StateRequest request, OutdatedPodDetector templates) {
+        Pod pod = request.pod;
         String name = pod.getMetadata().getName();
-        return new NodeSeen(
+        return new NodeObservation(
                 ClusterNames.ordinal(name),
                 name,
                 isReady(pod),
                 pod.getMetadata().getDeletionTimestamp() != null,
                 templates.isOutdated(pod),
-                stuck(pod),
-                asked.answer.join().filter(state -> state.nodeId().equals(name)),
+                stuckReason(pod),
+                request.answer.join().filter(state -> state.nodeId().equals(name)),
                 Optional.ofNullable(pod.getSpec().getNodeName()));
     }
 
-    private static CompletableFuture<Optional<RaftState>> ask(NodeAdmin admin, Pod pod) {
+    private static CompletableFuture<Optional<RaftState>> requestState(NodeAdminClient admin, Pod pod) {
         String address = pod.getStatus().getPodIP();
         return address == null ? CompletableFuture.completedFuture(Optional.empty()) : admin.state(address);
     }
@@ -351,10 +358,10 @@ final class ClusterObserver {
                         && condition.getStatus().equals("True"));
     }
 
-    private static Optional<String> stuck(Pod pod) {
-        return Obstacles.unscheduled(pod)
+    private static Optional<String> stuckReason(Pod pod) {
+        return NodeStartupDiagnosis.unscheduled(pod)
                 .map(PodCondition::getReason)
-                .or(() -> Obstacles.waits(pod)
+                .or(() -> NodeStartupDiagnosis.waitingStates(pod)
                         .map(ContainerStateWaiting::getReason)
                         .filter(Objects::nonNull)
                         .findFirst());

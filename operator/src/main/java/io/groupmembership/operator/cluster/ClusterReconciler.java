@@ -10,10 +10,16 @@ import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.operator.cluster.manifests.AppliedSecurity;
+import io.groupmembership.operator.cluster.manifests.NodeManifests;
+import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.cluster.plan.ClusterPlan;
+import io.groupmembership.operator.cluster.plan.ClusterStep;
+import io.groupmembership.operator.cluster.plan.StepText;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.ClusterKey;
-import io.groupmembership.operator.kubernetes.Ownership;
+import io.groupmembership.operator.kubernetes.OwnershipGuard;
 import io.groupmembership.operator.settings.DefaultImage;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -48,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * Observes a cluster, takes one step, and reports both in the status. No step depends on memory of an earlier
  * reconcile. So if an operator is killed after a step, or during one, the next operator continues.
  *
- * <p>It does not react to deletions: {@link DeletedClusters} looks for them. JOSDK reports them to reconcilers only
+ * <p>It does not react to deletions: {@link DeletedClusterSweep} looks for them. JOSDK reports them to reconcilers only
  * with {@code triggerReconcilerOnAllEvents}, and then misses a new cluster that has the same name as one whose deletion
  * it has not reported yet.
  */
@@ -58,29 +64,29 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReconciler.class);
 
     /** The interval if nothing changes, and so the maximum age of the counts of groups and members. */
-    private static final Duration WHEN_DONE = Duration.ofSeconds(10);
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
 
-    private static final Duration WHILE_WAITING = Duration.ofSeconds(1);
-    private static final Duration ELECTION = Duration.ofSeconds(5);
-    private static final Duration AFTER_A_STEP = Duration.ofMillis(100);
+    private static final Duration WAITING_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
+    private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
     /** How often a failure that may pass is retried before it is reported. */
     private static final int RETRIES = 3;
 
     private static final String STEP_FAILED = "StepFailed";
     private static final String REFUSED = "KubernetesRefused";
-    private static final String LOOK_FAILED = "LookFailed";
+    private static final String OBSERVATION_FAILED = "LookFailed";
     private static final String PAUSED = "Paused";
 
     /** The reasons for waiting that are worth an event. */
     private static final Set<String> WARNINGS =
-            Set.of(ClusterPlan.QUORUM_LOST, STEP_FAILED, REFUSED, LOOK_FAILED, SecurityChange.BAD_CERTIFICATE);
+            Set.of(ClusterPlan.QUORUM_LOST, STEP_FAILED, REFUSED, OBSERVATION_FAILED, SecurityRollout.BAD_CERTIFICATE);
 
-    private final Platform platform;
+    private final KubernetesDistribution platform;
     private final ClusterObserver observer;
-    private final NameCheck nameCheck;
-    private final StepExecution execution;
-    private final Obstacles obstacles;
+    private final NameConflictCheck nameCheck;
+    private final StepExecutor executor;
+    private final NodeStartupDiagnosis startupDiagnosis;
     private final NodeConnections connections;
     private final EventWriter events;
     private final ClusterGroups groups;
@@ -95,11 +101,11 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             ClusterGroups groups,
             DefaultImage defaultImage,
             InstantSource clock) {
-        this.platform = new Platform(kubernetes);
+        this.platform = new KubernetesDistribution(kubernetes);
         this.observer = new ClusterObserver(kubernetes);
-        this.nameCheck = new NameCheck(observer, clock);
-        this.execution = new StepExecution(kubernetes);
-        this.obstacles = Obstacles.of(kubernetes);
+        this.nameCheck = new NameConflictCheck(observer, clock);
+        this.executor = new StepExecutor(kubernetes);
+        this.startupDiagnosis = NodeStartupDiagnosis.of(kubernetes);
         this.connections = connections;
         this.events = events;
         this.groups = groups;
@@ -124,121 +130,125 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     public UpdateControl<GroupMembershipCluster> reconcile(
             GroupMembershipCluster cluster, Context<GroupMembershipCluster> context) throws InterruptedException {
         ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
-        NodeResources wanted = new NodeResources(cluster, defaultImage, platform.choosesUsers());
+        NodeManifests manifests = new NodeManifests(cluster, defaultImage, platform.choosesUsers());
         if (cluster.getStatus().observedGeneration() == null) {
-            Optional<UpdateControl<GroupMembershipCluster>> notYet = refuseNew(cluster, wanted);
+            Optional<UpdateControl<GroupMembershipCluster>> notYet = refuseNew(cluster, manifests);
             if (notYet.isPresent()) {
                 return notYet.get();
             }
         }
         Optional<StatefulSet> statefulSet = observer.statefulSet(names);
-        SecurityInUse inUse = SecurityInUse.read(cluster, statefulSet);
-        NodeConnections.Connected nodes = connections.of(cluster, wanted.owned(), inUse.certificates());
+        AppliedSecurity applied = AppliedSecurity.read(cluster, statefulSet);
+        NodeConnections.ClientAndCertificates nodes =
+                connections.connectAndReconcile(cluster, manifests.ownedMetadata(), applied.certificates());
         Map<String, Pod> pods = observer.pods(names);
         // before anything else can fail: the groups need only the nodes
-        groups.seen(cluster);
+        groups.onReconcile(cluster);
         if (cluster.getStatus().clusterId() != null) {
             groups.follow(
                     cluster,
                     ClusterObserver.readyNodes(pods, nodes.http()),
                     nodes.http().client());
         }
-        ClusterObserver.Observed sight = observer.see(cluster, wanted, statefulSet, pods, nodes.http());
-        SecurityChange security = new SecurityChange(
+        ClusterObserver.Snapshot snapshot = observer.observe(cluster, manifests, statefulSet, pods, nodes.http());
+        SecurityRollout security = new SecurityRollout(
                 cluster.getSpec().securityOrDefault(),
-                inUse,
+                applied,
                 nodes.certificates(),
                 connections.members(ClusterKey.of(cluster)));
         List<ClusterWarning> warnings = new ArrayList<>();
-        ClusterStep step = plan(cluster, sight, security);
-        SecurityInUse next = statefulSet.isEmpty()
-                ? inUse
-                : security.next(sight.observation(), clock.instant(), connections.trustWait());
-        boolean writes = !isPaused(cluster) && execution.hasWork(step, wanted.with(next), sight);
+        ClusterStep step = plan(cluster, snapshot, security);
+        AppliedSecurity next = statefulSet.isEmpty()
+                ? applied
+                : security.next(snapshot.observation(), clock.instant(), connections.trustWait());
+        boolean writes = !isPaused(cluster) && executor.hasWork(step, manifests.with(next), snapshot);
         Optional<ClusterStep.Refuse> nameTaken =
-                writes || nameCheck.isDue(cluster) ? nameCheck.run(cluster, wanted) : Optional.empty();
+                writes || nameCheck.isDue(cluster) ? nameCheck.run(cluster, manifests) : Optional.empty();
         if (observer.isReplaced(cluster)) {
             // JOSDK keeps one timer for each name, so this replaces that of the new cluster
-            return UpdateControl.<GroupMembershipCluster>noUpdate().rescheduleAfter(WHILE_WAITING);
+            return UpdateControl.<GroupMembershipCluster>noUpdate().rescheduleAfter(WAITING_INTERVAL);
         }
         if (nameTaken.isPresent()) {
             // as in a pause, the certificates and the groups go on
             step = nameTaken.get();
         } else if (writes) {
-            step = act(step, wanted.with(next), sight, warnings);
+            step = applyAndExecute(step, manifests.with(next), snapshot, warnings);
         } else if (isPaused(cluster) && !(step instanceof ClusterStep.Done)) {
             step = new ClusterStep.Wait(PAUSED, "paused before: " + StepText.of(step));
         }
-        tell(cluster, step);
+        reportStep(cluster, step);
         warnings.addAll(security.warnings());
         groups.warning(cluster).ifPresent(warnings::add);
-        smallClaims(wanted, sight).ifPresent(warnings::add);
-        return update(cluster, sight, step, warnings, nodes.certificates().overdue());
+        undersizedPvcWarning(manifests, snapshot).ifPresent(warnings::add);
+        return updateStatus(
+                cluster, snapshot, step, warnings, nodes.certificates().overdue());
     }
 
     /** A new cluster gets no object until it can get all. */
     private Optional<UpdateControl<GroupMembershipCluster>> refuseNew(
-            GroupMembershipCluster cluster, NodeResources wanted) {
-        Namesakes namesakes = observer.namesakes(cluster, wanted);
-        return namesakes
-                .former()
-                .map(former ->
-                        patch(cluster, unseen(cluster, Status.FALSE, former)).rescheduleAfter(WHILE_WAITING))
-                .or(() -> namesakes.refusal().map(taken -> refuse(cluster, taken)));
+            GroupMembershipCluster cluster, NodeManifests manifests) {
+        NameConflicts conflicts = observer.nameConflicts(cluster, manifests);
+        return conflicts
+                .awaitFormerCluster()
+                .map(former -> patch(cluster, unobservedStatus(cluster, Status.FALSE, former))
+                        .rescheduleAfter(WAITING_INTERVAL))
+                .or(() -> conflicts.refusal().map(taken -> refuse(cluster, taken)));
     }
 
-    private ClusterStep plan(GroupMembershipCluster cluster, ClusterObserver.Observed sight, SecurityChange security)
+    private ClusterStep plan(
+            GroupMembershipCluster cluster, ClusterObserver.Snapshot snapshot, SecurityRollout security)
             throws InterruptedException {
         Optional<ClusterStep.Wait> blocked =
-                security.blocked(sight.observation().names());
+                security.blocked(snapshot.observation().names());
         if (blocked.isPresent()) {
             return blocked.get();
         }
-        ClusterStep step = ClusterPlan.next(sight.observation());
+        ClusterStep step = ClusterPlan.next(snapshot.observation());
         if (!(step instanceof ClusterStep.Done)) {
             return step;
         }
         Optional<ClusterStep.Wait> unfinished = security.unfinished(connections.trustWait());
-        return unfinished.isPresent() ? unfinished.get() : HeartbeatCheck.of(cluster, sight);
+        return unfinished.isPresent() ? unfinished.get() : HeartbeatPolicyCheck.run(cluster, snapshot);
     }
 
     /** Takes the step, unless it needs an object that was refused. Adds the refusals that it does not return. */
-    private ClusterStep act(
-            ClusterStep step, NodeResources wanted, ClusterObserver.Observed sight, List<ClusterWarning> warnings)
+    private ClusterStep applyAndExecute(
+            ClusterStep step, NodeManifests manifests, ClusterObserver.Snapshot snapshot, List<ClusterWarning> warnings)
             throws InterruptedException {
-        StepExecution.Refusals refused = execution.apply(wanted, sight);
+        StepExecutor.Refusals refused = executor.apply(manifests, snapshot);
         List<String> messages = new ArrayList<>();
         for (KubernetesClientException refusal : refused.all()) {
-            if (mayPass(refusal)) {
+            if (isTransient(refusal)) {
                 throw refusal;
             }
             messages.add(ApiError.message(refusal));
         }
-        boolean needsThem = switch (step) {
+        boolean needsRefusedObjects = switch (step) {
             case ClusterStep.Done _ -> true;
             case ClusterStep.Wait wait -> wait.reason().equals(ClusterPlan.APPLYING);
             case ClusterStep.RaiseReplicas _, ClusterStep.LowerReplicas _, ClusterStep.RestartPod _ ->
-                refused.holdsPods();
+                refused.blocksPodStarts();
             default -> false;
         };
-        ClusterStep taken = needsThem && !messages.isEmpty()
+        ClusterStep taken = needsRefusedObjects && !messages.isEmpty()
                 ? new ClusterStep.Refuse(REFUSED, messages.removeFirst())
-                : carryOut(step, wanted, sight);
+                : execute(step, manifests, snapshot);
         ClusterWarning.of(REFUSED, messages).ifPresent(warnings::add);
         return taken;
     }
 
-    private static Optional<ClusterWarning> smallClaims(NodeResources wanted, ClusterObserver.Observed sight) {
+    private static Optional<ClusterWarning> undersizedPvcWarning(
+            NodeManifests manifests, ClusterObserver.Snapshot snapshot) {
         return ClusterWarning.of(
                 "ClaimTooSmall",
-                IntStream.range(0, sight.observation().wanted())
-                        .mapToObj(sight::claim)
+                IntStream.range(0, snapshot.observation().desiredReplicas())
+                        .mapToObj(snapshot::pvc)
                         .flatMap(Optional::stream)
-                        .filter(claim -> wanted.isTooSmall(claim)
+                        .filter(pvc -> manifests.isTooSmall(pvc)
                                 && !ClusterObserver.followsSpec(
-                                        sight.observation().names(), claim))
-                        .map(claim ->
-                                "your " + Ownership.name(claim) + " is smaller than spec.storage.size: enlarge it")
+                                        snapshot.observation().names(), pvc))
+                        .map(pvc ->
+                                "your " + OwnershipGuard.name(pvc) + " is smaller than spec.storage.size: enlarge it")
                         .toList());
     }
 
@@ -255,69 +265,73 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             GroupMembershipCluster cluster, Context<GroupMembershipCluster> context, Exception failure) {
         int retries = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);
         if (failure instanceof InterruptedException
-                || (failure instanceof KubernetesClientException refusal && mayPass(refusal) && retries < RETRIES)) {
+                || (failure instanceof KubernetesClientException refusal
+                        && isTransient(refusal)
+                        && retries < RETRIES)) {
             return ErrorStatusUpdateControl.defaultErrorProcessing();
         }
         ClusterStep.Wait step = failure instanceof KubernetesClientException refusal
                 ? new ClusterStep.Wait(REFUSED, ApiError.message(refusal))
-                : new ClusterStep.Wait(LOOK_FAILED, failure.toString());
-        tell(cluster, step);
-        return ErrorStatusUpdateControl.patchStatus(withStatus(cluster, unseen(cluster, Status.UNKNOWN, step)));
+                : new ClusterStep.Wait(OBSERVATION_FAILED, failure.toString());
+        reportStep(cluster, step);
+        return ErrorStatusUpdateControl.patchStatus(
+                withStatus(cluster, unobservedStatus(cluster, Status.UNKNOWN, step)));
     }
 
     /** No answer has come, or somebody else has changed the object: the next reconcile will probably work. */
-    private static boolean mayPass(KubernetesClientException failure) {
+    private static boolean isTransient(KubernetesClientException failure) {
         return failure.getStatus() == null || failure.getCode() == HttpURLConnection.HTTP_CONFLICT;
     }
 
-    private GroupMembershipClusterStatus unseen(GroupMembershipCluster cluster, Status ready, ClusterStep.Wait step) {
-        return ClusterReport.unseen(
+    private GroupMembershipClusterStatus unobservedStatus(
+            GroupMembershipCluster cluster, Status ready, ClusterStep.Wait step) {
+        return ClusterStatusFactory.unobserved(
                 cluster.getStatus(), ready, step, cluster.getMetadata().getGeneration(), clock.instant());
     }
 
     /** For a cluster that has no objects yet, and gets none. */
     private UpdateControl<GroupMembershipCluster> refuse(GroupMembershipCluster cluster, ClusterStep.Refuse refusal) {
-        tell(cluster, refusal);
+        reportStep(cluster, refusal);
         return patch(
                         cluster,
-                        ClusterReport.refusedUnseen(
+                        ClusterStatusFactory.refusedUnobserved(
                                 cluster.getStatus(),
                                 refusal,
                                 cluster.getMetadata().getGeneration(),
                                 clock.instant()))
-                .rescheduleAfter(WHEN_DONE);
+                .rescheduleAfter(IDLE_INTERVAL);
     }
 
     /** Reports a step that a node refused. A failed step is planned again at the next reconcile. */
-    private ClusterStep carryOut(ClusterStep step, NodeResources wanted, ClusterObserver.Observed sight)
+    private ClusterStep execute(ClusterStep step, NodeManifests manifests, ClusterObserver.Snapshot snapshot)
             throws InterruptedException {
         try {
-            execution.carryOut(step, wanted, sight);
+            executor.execute(step, manifests, snapshot);
             return step;
-        } catch (NodeAdmin.RefusedException e) {
+        } catch (NodeAdminClient.NodeRefusedException e) {
             return new ClusterStep.Refuse("NodeRefused", StepText.of(step) + ": " + e.getMessage());
-        } catch (StepExecution.BudgetSpentException e) {
+        } catch (StepExecutor.DisruptionBudgetException e) {
             return new ClusterStep.Wait(
                     "DisruptionBudget",
                     StepText.of(step)
                             + ". Waiting until its PodDisruptionBudget allows that: all other nodes must be ready");
         } catch (KubernetesClientException e) {
-            if (mayPass(e)) {
+            if (isTransient(e)) {
                 throw e;
             }
             // the cluster works on its present volumes
-            String back = sight.smallestClaim()
+            String back = snapshot.smallestPvcSize()
                     .filter(_ -> step instanceof ClusterStep.GrowVolume)
                     .map(size -> ". To take the change back, set spec.storage.size to " + size)
                     .orElse("");
             return new ClusterStep.Refuse(REFUSED, StepText.of(step) + ": " + ApiError.message(e) + back);
         } catch (IOException e) {
-            LOG.info("{}: {} failed: {}", sight.observation().names().name(), StepText.of(step), e.toString());
+            LOG.info("{}: {} failed: {}", snapshot.observation().names().name(), StepText.of(step), e.toString());
             return new ClusterStep.Wait(STEP_FAILED, StepText.of(step) + ": " + e.getMessage());
         }
     }
 
-    private void tell(GroupMembershipCluster cluster, ClusterStep step) {
+    private void reportStep(GroupMembershipCluster cluster, ClusterStep step) {
         switch (step) {
             case ClusterStep.Done _ -> {}
             case ClusterStep.Wait wait
@@ -338,50 +352,50 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         return wait.reason().equals(ClusterPlan.QUORUM_LOST)
                 && Conditions.find(cluster.getStatus().conditions(), GroupMembershipClusterStatus.QUORUM_LOST)
                         .filter(lost -> lost.getStatus().equals(Status.TRUE.value()))
-                        .map(lost -> Instant.parse(lost.getLastTransitionTime()).plus(ELECTION))
+                        .map(lost -> Instant.parse(lost.getLastTransitionTime()).plus(ELECTION_GRACE))
                         .filter(clock.instant()::isAfter)
                         .isEmpty();
     }
 
-    private UpdateControl<GroupMembershipCluster> update(
+    private UpdateControl<GroupMembershipCluster> updateStatus(
             GroupMembershipCluster cluster,
-            ClusterObserver.Observed sight,
+            ClusterObserver.Snapshot snapshot,
             ClusterStep step,
             List<ClusterWarning> warnings,
             Optional<Finding> overdue) {
         overdue.filter(finding -> finding.status() == Status.TRUE)
-                .ifPresent(finding -> events.warnWhileItLasts(cluster, finding.reason(), finding.message()));
-        warnings.forEach(warning -> events.warnWhileItLasts(cluster, warning.reason(), warning.message()));
+                .ifPresent(finding -> events.writeRecurringWarning(cluster, finding.reason(), finding.message()));
+        warnings.forEach(warning -> events.writeRecurringWarning(cluster, warning.reason(), warning.message()));
         GroupMembershipClusterStatus.Builder before = cluster.getStatus().toBuilder();
-        sight.smallestClaim().ifPresent(before::storageSize);
-        GroupMembershipClusterStatus status = ClusterReport.of(
+        snapshot.smallestPvcSize().ifPresent(before::storageSize);
+        GroupMembershipClusterStatus status = ClusterStatusFactory.of(
                 before.build(),
-                sight.observation(),
+                snapshot.observation(),
                 step,
-                sight.pods().values().stream()
+                snapshot.pods().values().stream()
                         .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
                         .toList(),
                 groups.counts(cluster),
-                sight.observation().readyVoters() < sight.observation().wanted()
-                        ? obstacles.first(sight)
+                snapshot.observation().readyVoters() < snapshot.observation().desiredReplicas()
+                        ? startupDiagnosis.first(snapshot)
                         : Optional.empty(),
                 warnings,
                 cluster.getMetadata().getGeneration(),
                 clock.instant());
-        status = ClusterReport.with(
+        status = ClusterStatusFactory.with(
                 status,
                 Stream.concat(groups.findings(cluster).stream(), overdue.stream())
                         .toList(),
                 cluster.getMetadata().getGeneration(),
                 clock.instant());
         Duration delay = switch (step) {
-            case ClusterStep.Done _, ClusterStep.Refuse _ -> WHEN_DONE;
-            case ClusterStep.Wait _ -> WHILE_WAITING;
-            default -> AFTER_A_STEP;
+            case ClusterStep.Done _, ClusterStep.Refuse _ -> IDLE_INTERVAL;
+            case ClusterStep.Wait _ -> WAITING_INTERVAL;
+            default -> STEP_INTERVAL;
         };
         return patch(
                         cluster,
-                        ClusterReport.withPause(
+                        ClusterStatusFactory.withPause(
                                 status, isPaused(cluster), cluster.getMetadata().getGeneration(), clock.instant()))
                 .rescheduleAfter(delay);
     }
@@ -407,7 +421,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     /** Follows the groups of each cluster. */
     public interface ClusterGroups {
         /** Called at each reconcile of a cluster. */
-        void seen(GroupMembershipCluster cluster);
+        void onReconcile(GroupMembershipCluster cluster);
 
         /**
          * Called at each reconcile of a formed cluster.
@@ -417,7 +431,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
          */
         void follow(GroupMembershipCluster cluster, List<URI> nodes, HttpClient http);
 
-        Optional<ClusterReport.Counts> counts(GroupMembershipCluster cluster);
+        Optional<ClusterStatusFactory.Counts> counts(GroupMembershipCluster cluster);
 
         /** The conditions about its namespaces; none while they are unknown. */
         List<Finding> findings(GroupMembershipCluster cluster);

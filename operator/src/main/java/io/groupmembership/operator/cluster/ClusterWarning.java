@@ -8,16 +8,18 @@ import java.util.Optional;
  * and a warning event report it.
  */
 public record ClusterWarning(String reason, String message) {
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     /** One warning for all of these messages; empty if there are none. */
     static Optional<ClusterWarning> of(String reason, List<String> messages) {
-        return messages.isEmpty() ? Optional.empty() : Optional.of(new ClusterWarning(reason, firstOf(messages, "; ")));
+        return messages.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ClusterWarning(reason, abbreviate(messages, "; ")));
     }
 
     /** Keeps a message short, however many namespaces or pods it is about. */
-    static String firstOf(List<String> items, String separator) {
-        String first = String.join(separator, items.subList(0, Math.min(items.size(), MOST_NAMED)));
-        return items.size() > MOST_NAMED ? first + separator + "and " + (items.size() - MOST_NAMED) + " more" : first;
+    static String abbreviate(List<String> items, String separator) {
+        String first = String.join(separator, items.subList(0, Math.min(items.size(), MAX_NAMED)));
+        return items.size() > MAX_NAMED ? first + separator + "and " + (items.size() - MAX_NAMED) + " more" : first;
     }
 }

@@ -6,14 +6,15 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.Security;
+import io.groupmembership.operator.certificate.CertificateMigration;
 import io.groupmembership.operator.certificate.CertificateTimes;
-import io.groupmembership.operator.certificate.CertificateUse;
 import io.groupmembership.operator.certificate.ClusterCertificates;
+import io.groupmembership.operator.cluster.plan.ClusterNames;
 import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
-import io.groupmembership.operator.node.NodeHttp;
-import io.groupmembership.operator.pod.PodDirectory;
+import io.groupmembership.operator.node.NodeHttpClient;
+import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.tls.GivenTls;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public final class NodeConnections {
 
     private final KubernetesClient kubernetes;
     private final WatchedNamespaces watched;
-    private final PodDirectory pods;
+    private final PodCache pods;
     private final CertificateTimes times;
     private final InstantSource clock;
     private final Map<ClusterKey, Connection> connections = new ConcurrentHashMap<>();
@@ -41,7 +42,7 @@ public final class NodeConnections {
     public NodeConnections(
             KubernetesClient kubernetes,
             WatchedNamespaces watched,
-            PodDirectory pods,
+            PodCache pods,
             CertificateTimes times,
             InstantSource clock) {
         this.kubernetes = kubernetes;
@@ -52,10 +53,11 @@ public final class NodeConnections {
     }
 
     /** The client for the nodes, and what is known about the certificates. */
-    record Connected(NodeHttp http, ClusterCertificates.Outcome certificates) {}
+    record ClientAndCertificates(NodeHttpClient http, ClusterCertificates.Outcome certificates) {}
 
     /** Renews certificates that are due. Whatever fails in that, it returns the client. */
-    Connected of(GroupMembershipCluster cluster, ObjectMeta owned, CertificateUse use) {
+    ClientAndCertificates connectAndReconcile(
+            GroupMembershipCluster cluster, ObjectMeta owned, CertificateMigration migration) {
         ClusterKey key = ClusterKey.of(cluster);
         String uid = cluster.getMetadata().getUid();
         Connection before = connections.get(key);
@@ -64,21 +66,22 @@ public final class NodeConnections {
         }
         if (!connections.containsKey(key)) {
             try {
-                RestoredSecrets.adopt(kubernetes, ClusterNames.of(key), owned);
+                RestoredSecretAdopter.adopt(kubernetes, ClusterNames.of(key), owned);
             } catch (KubernetesClientException e) {
                 LOG.warn("the Secrets of {} may outlast it: {}", key, ApiError.message(e));
             }
         }
         Security security = cluster.getSpec().securityOrDefault();
         Connection connection = connections.computeIfAbsent(
-                key, _ -> security.usesTls() ? tls(uid, key, owned) : new Plain(uid, NodeHttp.plain()));
-        return new Connected(
+                key, _ -> security.usesTls() ? tls(uid, key, owned) : new PlainConnection(uid, NodeHttpClient.plain()));
+        return new ClientAndCertificates(
                 connection.http(),
-                connection.lookAfter(new Wanted(security, use, cluster.getSpec().replicasOrDefault())));
+                connection.reconcileCertificates(new CertificateInputs(
+                        security, migration, cluster.getSpec().replicasOrDefault())));
     }
 
     Duration trustWait() {
-        return times.trust();
+        return times.trustWait();
     }
 
     /** The pods that may be members of a cluster; empty while they are not known. */
@@ -94,8 +97,8 @@ public final class NodeConnections {
         GivenTls tls = new GivenTls();
         ClusterCertificates certificates =
                 new ClusterCertificates(kubernetes, watched, owned, key.name(), () -> namespaces(key), times, clock);
-        return new Secured(
-                uid, NodeHttp.tls(tls.toServersOf(Set.of(CertificateRequest.NODES))), tls, certificates, key);
+        return new TlsConnection(
+                uid, NodeHttpClient.tls(tls.toServersOf(Set.of(CertificateRequest.NODES))), tls, certificates, key);
     }
 
     /** The cluster's own namespace, and those of its members. */
@@ -125,38 +128,38 @@ public final class NodeConnections {
 
     /** Call this when the cluster has been deleted. */
     public void forget(ClusterKey cluster) {
-        Optional.ofNullable(connections.remove(cluster)).map(Connection::http).ifPresent(NodeHttp::close);
+        Optional.ofNullable(connections.remove(cluster)).map(Connection::http).ifPresent(NodeHttpClient::close);
     }
 
-    private record Wanted(Security security, CertificateUse use, int nodes) {}
+    private record CertificateInputs(Security security, CertificateMigration migration, int nodes) {}
 
     private sealed interface Connection {
         /** The UID of the cluster, because another one may get its name later. */
         String uid();
 
-        NodeHttp http();
+        NodeHttpClient http();
 
-        default ClusterCertificates.Outcome lookAfter(Wanted wanted) {
+        default ClusterCertificates.Outcome reconcileCertificates(CertificateInputs inputs) {
             return ClusterCertificates.Outcome.NONE;
         }
 
         default void publishToNewNamespaces() {}
     }
 
-    private record Plain(String uid, NodeHttp http) implements Connection {}
+    private record PlainConnection(String uid, NodeHttpClient http) implements Connection {}
 
-    private final class Secured implements Connection {
+    private final class TlsConnection implements Connection {
         private final String uid;
-        private final NodeHttp http;
+        private final NodeHttpClient http;
         private final GivenTls tls;
         private final ClusterCertificates certificates;
         private final ClusterKey key;
-        private Optional<Wanted> last = Optional.empty();
+        private Optional<CertificateInputs> last = Optional.empty();
         private ClusterCertificates.Outcome outcome = ClusterCertificates.Outcome.NONE;
         private Set<String> published = Set.of();
         private long dueNanos = System.nanoTime();
 
-        Secured(String uid, NodeHttp http, GivenTls tls, ClusterCertificates certificates, ClusterKey key) {
+        TlsConnection(String uid, NodeHttpClient http, GivenTls tls, ClusterCertificates certificates, ClusterKey key) {
             this.uid = uid;
             this.http = http;
             this.tls = tls;
@@ -170,20 +173,20 @@ public final class NodeConnections {
         }
 
         @Override
-        public NodeHttp http() {
+        public NodeHttpClient http() {
             return http;
         }
 
         @Override
-        public synchronized ClusterCertificates.Outcome lookAfter(Wanted wanted) {
-            if (last.filter(wanted::equals).isPresent() && System.nanoTime() - dueNanos < 0) {
+        public synchronized ClusterCertificates.Outcome reconcileCertificates(CertificateInputs inputs) {
+            if (last.filter(inputs::equals).isPresent() && System.nanoTime() - dueNanos < 0) {
                 return outcome;
             }
             published = namespaces(key);
             outcome = certificates.reconcile(
-                    wanted.security(), wanted.use(), ClusterNames.of(key).hosts(wanted.nodes()));
-            dueNanos = System.nanoTime() + outcome.again().toNanos();
-            last = Optional.of(wanted);
+                    inputs.security(), inputs.migration(), ClusterNames.of(key).hosts(inputs.nodes()));
+            dueNanos = System.nanoTime() + outcome.requeueAfter().toNanos();
+            last = Optional.of(inputs);
             outcome.credentials().ifPresent(found -> tls.use(found.key(), found.chain(), found.bundle()));
             return outcome;
         }
@@ -192,7 +195,7 @@ public final class NodeConnections {
         public synchronized void publishToNewNamespaces() {
             if (last.isPresent() && !published.containsAll(namespaces(key))) {
                 dueNanos = System.nanoTime();
-                var _ = lookAfter(last.get());
+                var _ = reconcileCertificates(last.get());
             }
         }
     }

@@ -39,7 +39,7 @@ final class ReconnectingClient extends HttpClient {
      * For requests without a timeout: the watches that Fabric8 opens if it can't get a WebSocket. The API server sends
      * most of them a bookmark each minute; the others just reconnect.
      */
-    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(90);
+    private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(90);
 
     private final Builder settings;
     private volatile HttpClient current;
@@ -71,9 +71,9 @@ final class ReconnectingClient extends HttpClient {
     public synchronized <T> CompletableFuture<HttpResponse<T>> sendAsync(
             HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
         HttpClient used = current;
-        Duration limit = request.timeout().orElse(LONGEST_SILENCE);
+        Duration timeout = request.timeout().orElse(DEFAULT_IDLE_TIMEOUT);
         return replacingOnTimeout(
-                used, used.sendAsync(request, SilenceLimit.of(handler, limit, () -> replace(used)), pushes));
+                used, used.sendAsync(request, BodyIdleTimeout.of(handler, timeout, () -> replace(used)), pushes));
     }
 
     @Override
@@ -117,7 +117,7 @@ final class ReconnectingClient extends HttpClient {
             @Override
             public CompletableFuture<WebSocket> buildAsync(URI uri, WebSocket.Listener listener) {
                 return replacingOnTimeout(
-                        used, socket.buildAsync(uri, new PingingListener(listener, () -> replace(used))));
+                        used, socket.buildAsync(uri, new WebSocketKeepAlive(listener, () -> replace(used))));
             }
         };
     }

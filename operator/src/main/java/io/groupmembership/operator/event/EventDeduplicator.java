@@ -8,18 +8,18 @@ import java.util.Map;
 
 /** Remembers the last event of each object. It is only repeated after a while, because events expire soon. */
 final class EventDeduplicator {
-    static final Duration SAY_AGAIN_AFTER = Duration.ofMinutes(30);
+    static final Duration REPEAT_INTERVAL = Duration.ofMinutes(30);
 
     private static final int MAX_REMEMBERED = 10_000;
 
-    private record Said(String what, Instant at) {}
+    private record LastEvent(String content, Instant at) {}
 
     private final InstantSource clock;
-    private final Map<String, Said> last = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, LastEvent> last = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Said> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, LastEvent> eldest) {
             return size() > MAX_REMEMBERED;
         }
     };
@@ -29,13 +29,13 @@ final class EventDeduplicator {
     }
 
     /** Whether to write this event now; if so, remembers it. */
-    synchronized boolean isNew(String uid, String what) {
+    synchronized boolean recordIfNew(String uid, String content) {
         Instant now = clock.instant();
-        Said before = last.get(uid);
-        if (before != null && before.what.equals(what) && now.isBefore(before.at.plus(SAY_AGAIN_AFTER))) {
+        LastEvent before = last.get(uid);
+        if (before != null && before.content.equals(content) && now.isBefore(before.at.plus(REPEAT_INTERVAL))) {
             return false;
         }
-        last.put(uid, new Said(what, now));
+        last.put(uid, new LastEvent(content, now));
         return true;
     }
 }

@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 public final class EventWriter {
     private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
     private static final String CONTROLLER = "operator.groupmembership.io";
-    private static final int MESSAGE_CHARACTERS = 1_000;
+    private static final int MAX_MESSAGE_LENGTH = 1_000;
 
     /** Leaves room for the suffix in a name of 253 characters. */
     private static final int NAME_CHARACTERS = 230;
 
     /** Long enough for a new cluster to start. */
-    private static final Duration USUAL_WAIT = Duration.ofMinutes(2);
+    private static final Duration WARN_AFTER = Duration.ofMinutes(2);
 
     /** The API server accepts microseconds, no more. */
     private static final DateTimeFormatter MICROSECONDS =
@@ -38,14 +38,14 @@ public final class EventWriter {
     private final KubernetesClient kubernetes;
     private final String instance;
     private final InstantSource clock;
-    private final EventDeduplicator before;
+    private final EventDeduplicator deduplicator;
 
     /** @param instance the name of this process's pod */
     public EventWriter(KubernetesClient kubernetes, String instance, InstantSource clock) {
         this.kubernetes = kubernetes;
         this.instance = instance;
         this.clock = clock;
-        this.before = new EventDeduplicator(clock);
+        this.deduplicator = new EventDeduplicator(clock);
     }
 
     public enum Type {
@@ -60,7 +60,7 @@ public final class EventWriter {
 
         /** Waiting is part of a healthy start, so only a long wait is a warning. */
         public static Type ofWait(Instant since, Instant now) {
-            return now.isBefore(since.plus(USUAL_WAIT)) ? NORMAL : WARNING;
+            return now.isBefore(since.plus(WARN_AFTER)) ? NORMAL : WARNING;
         }
     }
 
@@ -74,8 +74,8 @@ public final class EventWriter {
     }
 
     /** Warns of something that is found again at each check, whatever other events the object gets in between. */
-    public void warnWhileItLasts(HasMetadata regarding, String reason, String message) {
-        if (before.isNew(regarding.getMetadata().getUid() + reason, message)) {
+    public void writeRecurringWarning(HasMetadata regarding, String reason, String message) {
+        if (deduplicator.recordIfNew(regarding.getMetadata().getUid() + reason, message)) {
             create(reference(regarding), Type.WARNING, "Report", reason, message);
         }
     }
@@ -91,7 +91,7 @@ public final class EventWriter {
     }
 
     public void write(ObjectReference regarding, Type type, String action, String reason, String message) {
-        if (before.isNew(regarding.getUid(), type.word + action + '\0' + reason + '\0' + message)) {
+        if (deduplicator.recordIfNew(regarding.getUid(), type.word + action + '\0' + reason + '\0' + message)) {
             create(regarding, type, action, reason, message);
         }
     }
@@ -117,9 +117,9 @@ public final class EventWriter {
                             .withAction(action)
                             .withReason(reason)
                             .withNote(
-                                    message.length() <= MESSAGE_CHARACTERS
+                                    message.length() <= MAX_MESSAGE_LENGTH
                                             ? message
-                                            : message.substring(0, MESSAGE_CHARACTERS))
+                                            : message.substring(0, MAX_MESSAGE_LENGTH))
                             .build())
                     .create();
         } catch (KubernetesClientException e) {

@@ -38,7 +38,7 @@ final class EvidenceDecision {
     private static final Set<String> STARTING = Set.of("PodInitializing", "ContainerCreating");
 
     /** The longest text in the record of a removal. */
-    private static final int DETAIL_CHARACTERS = 64;
+    private static final int MAX_DETAIL_LENGTH = 64;
 
     private EvidenceDecision() {}
 
@@ -47,15 +47,15 @@ final class EvidenceDecision {
      *
      * @param failed whether a container failed or was killed
      * @param detail for people
-     * @param look whether a node must check the pod
+     * @param lookup whether a node must check the pod
      */
-    record Ended(String memberId, long incarnation, boolean failed, String detail, Look look) {}
+    record Termination(String memberId, long incarnation, boolean failed, String detail, PodLookup lookup) {}
 
-    enum Look {
+    enum PodLookup {
         /** The pod has ended for good; its object may be gone. */
         NONE,
         /** The containers may run again by now. */
-        USEFUL,
+        PREFERRED,
         /**
          * Only nodes that check the pod may act on this. Older nodes would end a membership at once, even if the
          * containers run again, and would readmit a pod that does not run.
@@ -64,7 +64,7 @@ final class EvidenceDecision {
     }
 
     /** The end of a member whose pod was deleted; empty until all containers have ended. */
-    static Optional<Ended> deleted(PodInfo pod, MirroredMember member) {
+    static Optional<Termination> deleted(PodInfo pod, MirroredMember member) {
         boolean over = pod.terminating()
                 && member.podUid().equals(Optional.of(pod.uid()))
                 && !pod.containers().isEmpty()
@@ -72,8 +72,8 @@ final class EvidenceDecision {
                         .allMatch(one -> one.state() instanceof ContainerState.Terminated end
                                 && !end.reason().equals(UNKNOWN));
         return over
-                ? Optional.of(new Ended(
-                        pod.name(), member.incarnation(), false, "the pod was deleted, and has ended", Look.NONE))
+                ? Optional.of(new Termination(
+                        pod.name(), member.incarnation(), false, "the pod was deleted, and has ended", PodLookup.NONE))
                 : Optional.empty();
     }
 
@@ -81,7 +81,7 @@ final class EvidenceDecision {
      * Finds a member whose application has never run: an older node or webhook admitted its pod too early. Ignores
      * applications that are just starting.
      */
-    static Optional<Ended> neverRan(PodInfo pod, MirroredMember member) {
+    static Optional<Termination> neverRan(PodInfo pod, MirroredMember member) {
         if (pod.terminating() || !member.podUid().equals(Optional.of(pod.uid())) || runsSomething(pod)) {
             return Optional.empty();
         }
@@ -92,34 +92,36 @@ final class EvidenceDecision {
                         ? Stream.of(one.name() + " does not run: " + reason)
                         : Stream.of())
                 .findFirst()
-                .map(why -> new Ended(pod.name(), member.incarnation(), true, shortened(why), Look.REQUIRED));
+                .map(reason ->
+                        new Termination(pod.name(), member.incarnation(), true, shortened(reason), PodLookup.REQUIRED));
     }
 
     private static String shortened(String detail) {
-        return detail.substring(0, Math.min(detail.length(), DETAIL_CHARACTERS));
+        return detail.substring(0, Math.min(detail.length(), MAX_DETAIL_LENGTH));
     }
 
     /** The end of the run that the member belongs to; empty if its metadata has no run. */
-    static Optional<Ended> endedRun(PodInfo pod, MirroredMember member) {
+    static Optional<Termination> endedRun(PodInfo pod, MirroredMember member) {
         if (member.run() == 0
                 || pod.terminating()
                 || !member.podUid().equals(Optional.of(pod.uid()))
                 || pod.run().map(MirroredMember::fingerprint).equals(Optional.of(member.run()))) {
             return Optional.empty();
         }
-        Optional<ContainerState.Terminated> end =
-                memberContainers(pod).stream().flatMap(EvidenceDecision::ends).findFirst();
-        return Optional.of(new Ended(
+        Optional<ContainerState.Terminated> end = memberContainers(pod).stream()
+                .flatMap(EvidenceDecision::terminations)
+                .findFirst();
+        return Optional.of(new Termination(
                 pod.name(),
                 member.incarnation(),
                 end.map(last -> last.exitCode() != 0).orElse(true),
                 end.map(last -> "ended: " + last.reason() + ", exit code " + last.exitCode())
                         .orElse("its containers were replaced"),
-                lookAt(pod)));
+                lookupFor(pod)));
     }
 
-    private static Look lookAt(PodInfo pod) {
-        return runsSomething(pod) ? Look.REQUIRED : Look.USEFUL;
+    private static PodLookup lookupFor(PodInfo pod) {
+        return runsSomething(pod) ? PodLookup.REQUIRED : PodLookup.PREFERRED;
     }
 
     private static boolean runsSomething(PodInfo pod) {
@@ -133,19 +135,19 @@ final class EvidenceDecision {
      *
      * @param nowNanos the time in nanoseconds, from any origin
      */
-    static Optional<Witness> witness(
-            Optional<Witness> before, PodInfo pod, Optional<MirroredMember> member, long nowNanos) {
+    static Optional<ObservedRun> observeRun(
+            Optional<ObservedRun> before, PodInfo pod, Optional<MirroredMember> member, long nowNanos) {
         Optional<Map<String, String>> running = running(pod);
         Optional<MirroredMember> seen = member.filter(one -> one.podUid().equals(Optional.of(pod.uid())));
         if (running.isEmpty() || seen.isEmpty()) {
             return before;
         }
         long incarnation = seen.get().incarnation();
-        Witness first = new Witness(incarnation, running.get(), nowNanos, false);
+        ObservedRun first = new ObservedRun(incarnation, running.get(), nowNanos, false);
         if (before.isEmpty() || before.get().incarnation() < incarnation) {
             return Optional.of(first);
         }
-        Witness known = before.get();
+        ObservedRun known = before.get();
         if (known.settled() || known.incarnation() > incarnation) {
             return before;
         }
@@ -153,7 +155,7 @@ final class EvidenceDecision {
             return Optional.of(first);
         }
         boolean settled = nowNanos - known.sinceNanos() >= SETTLED_AFTER.toNanos();
-        return Optional.of(new Witness(incarnation, known.containerIds(), known.sinceNanos(), settled));
+        return Optional.of(new ObservedRun(incarnation, known.containerIds(), known.sinceNanos(), settled));
     }
 
     private static Optional<Map<String, String>> running(PodInfo pod) {
@@ -169,16 +171,16 @@ final class EvidenceDecision {
     }
 
     /** Empty unless every container of the witness is known to have ended. */
-    static Optional<Ended> ended(Witness witness, PodInfo pod) {
-        if (pod.terminating() || !witness.settled()) {
+    static Optional<Termination> ended(ObservedRun observedRun, PodInfo pod) {
+        if (pod.terminating() || !observedRun.settled()) {
             return Optional.empty();
         }
         boolean failed = false;
         String detail = "";
-        for (Map.Entry<String, String> container : witness.containerIds().entrySet()) {
+        for (Map.Entry<String, String> container : observedRun.containerIds().entrySet()) {
             Optional<ContainerState.Terminated> end = memberContainers(pod).stream()
                     .filter(now -> now.name().equals(container.getKey()))
-                    .flatMap(EvidenceDecision::ends)
+                    .flatMap(EvidenceDecision::terminations)
                     .filter(past -> past.containerId().equals(container.getValue())
                             && !past.reason().equals(UNKNOWN))
                     .findFirst();
@@ -192,10 +194,11 @@ final class EvidenceDecision {
             }
             failed |= crashed;
         }
-        return Optional.of(new Ended(pod.name(), witness.incarnation(), failed, shortened(detail), lookAt(pod)));
+        return Optional.of(
+                new Termination(pod.name(), observedRun.incarnation(), failed, shortened(detail), lookupFor(pod)));
     }
 
-    private static Stream<ContainerState.Terminated> ends(ContainerInfo container) {
+    private static Stream<ContainerState.Terminated> terminations(ContainerInfo container) {
         Stream<ContainerState.Terminated> now = container.state() instanceof ContainerState.Terminated terminated
                 ? Stream.of(terminated)
                 : Stream.empty();
@@ -217,8 +220,8 @@ final class EvidenceDecision {
      * @param sinceNanos when this was first observed
      * @param settled whether it was observed again long enough afterwards, because a kubelet's last report may be old
      */
-    record Witness(long incarnation, Map<String, String> containerIds, long sinceNanos, boolean settled) {
-        Witness {
+    record ObservedRun(long incarnation, Map<String, String> containerIds, long sinceNanos, boolean settled) {
+        ObservedRun {
             containerIds = Map.copyOf(new TreeMap<>(containerIds));
         }
     }

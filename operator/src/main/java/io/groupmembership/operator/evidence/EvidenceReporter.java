@@ -1,12 +1,12 @@
 package io.groupmembership.operator.evidence;
 
-import io.groupmembership.operator.evidence.EvidenceDecision.Witness;
+import io.groupmembership.operator.evidence.EvidenceDecision.ObservedRun;
 import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.informer.SlimInformer;
-import io.groupmembership.operator.node.AnyNode;
-import io.groupmembership.operator.pod.PodDirectory;
+import io.groupmembership.operator.node.AnyNodeClient;
+import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
 import java.io.IOException;
 import java.net.URI;
@@ -31,12 +31,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class EvidenceReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EvidenceReporter.class);
-    private static final int MAX_AT_ONCE = 1_000;
+    private static final int MAX_BATCH_SIZE = 1_000;
 
-    private final PodDirectory pods;
+    private final PodCache pods;
     private final GroupMirror mirror;
-    private final EvidenceApi nodes;
-    private final ChangedPods changed;
+    private final EvidenceClient nodes;
+    private final PodCheckQueue changed;
 
     /**
      * The last states of deleted pods, until the nodes know what they prove: a kubelet deletes a pod just after it
@@ -49,18 +49,18 @@ public final class EvidenceReporter implements AutoCloseable {
                     .ifPresent(pod -> this.deleted.put(pod.uid(), pod));
 
     // used only on the thread of the checks
-    private final Map<UUID, Witness> witnesses = new HashMap<>();
-    private final Map<UUID, Long> told = new HashMap<>();
+    private final Map<UUID, ObservedRun> observedRuns = new HashMap<>();
+    private final Map<UUID, Long> reportedIncarnations = new HashMap<>();
 
     /**
      * @param nodes base URLs of the cluster's nodes, asked before each request
      * @param http the client for the nodes; this class does not close it
      */
-    public EvidenceReporter(PodDirectory pods, GroupMirror mirror, Supplier<List<URI>> nodes, HttpClient http) {
+    public EvidenceReporter(PodCache pods, GroupMirror mirror, Supplier<List<URI>> nodes, HttpClient http) {
         this.pods = pods;
         this.mirror = mirror;
-        this.nodes = new EvidenceApi(new AnyNode(http, nodes));
-        this.changed = new ChangedPods("gm-evidence-" + mirror.cluster(), pods, mirror, _ -> true, this::check);
+        this.nodes = new EvidenceClient(new AnyNodeClient(http, nodes));
+        this.changed = new PodCheckQueue("gm-evidence-" + mirror.cluster(), pods, mirror, _ -> true, this::check);
     }
 
     public void start() {
@@ -70,8 +70,8 @@ public final class EvidenceReporter implements AutoCloseable {
     }
 
     private void check(List<UUID> uids) {
-        Map<GroupKey, List<EvidenceDecision.Ended>> found = new TreeMap<>();
-        Map<EvidenceDecision.Ended, UUID> whose = new HashMap<>();
+        Map<GroupKey, List<EvidenceDecision.Termination>> found = new TreeMap<>();
+        Map<EvidenceDecision.Termination, UUID> podUids = new HashMap<>();
         Map<GroupKey, Map<UUID, MirroredMember>> members = new HashMap<>();
         for (UUID uid : uids) {
             Optional<PodInfo> pod = pods.byUid(uid).or(() -> Optional.ofNullable(deleted.get(uid)));
@@ -82,58 +82,60 @@ public final class EvidenceReporter implements AutoCloseable {
             GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
             Optional<MirroredMember> member = Optional.ofNullable(
                     members.computeIfAbsent(group, mirror::podMembers).get(uid));
-            Optional<EvidenceDecision.Ended> end = look(pod.get(), member);
+            Optional<EvidenceDecision.Termination> end = observe(pod.get(), member);
             end.ifPresent(ended -> {
                 found.computeIfAbsent(group, _ -> new ArrayList<>()).add(ended);
-                whose.put(ended, uid);
+                podUids.put(ended, uid);
             });
             if (end.isEmpty() && deleted.containsKey(uid)) {
                 forget(uid);
             }
         }
         found.forEach((group, ended) -> {
-            for (int from = 0; from < ended.size(); from += MAX_AT_ONCE) {
-                give(group, ended.subList(from, Math.min(ended.size(), from + MAX_AT_ONCE)), whose);
+            for (int from = 0; from < ended.size(); from += MAX_BATCH_SIZE) {
+                report(group, ended.subList(from, Math.min(ended.size(), from + MAX_BATCH_SIZE)), podUids);
             }
         });
     }
 
     /** The end of the observed incarnation, if this observation proves it. */
-    private Optional<EvidenceDecision.Ended> look(PodInfo pod, Optional<MirroredMember> member) {
+    private Optional<EvidenceDecision.Termination> observe(PodInfo pod, Optional<MirroredMember> member) {
         if (pod.terminating()) {
-            return member.filter(one -> one.incarnation() > told.getOrDefault(pod.uid(), 0L))
+            return member.filter(one -> one.incarnation() > reportedIncarnations.getOrDefault(pod.uid(), 0L))
                     .flatMap(one -> EvidenceDecision.deleted(pod, one));
         }
         if (member.isPresent() && member.get().run() != 0) {
             // repeat the report with each change of the pod or the view: the node knows better what runs
             return EvidenceDecision.endedRun(pod, member.get());
         }
-        Optional<Witness> witness =
-                EvidenceDecision.witness(Optional.ofNullable(witnesses.get(pod.uid())), pod, member, System.nanoTime());
-        witness.ifPresent(seen -> remember(pod.uid(), seen));
-        return witness.filter(seen -> seen.incarnation() > told.getOrDefault(pod.uid(), 0L))
+        Optional<ObservedRun> observedRun = EvidenceDecision.observeRun(
+                Optional.ofNullable(observedRuns.get(pod.uid())), pod, member, System.nanoTime());
+        observedRun.ifPresent(seen -> remember(pod.uid(), seen));
+        return observedRun
+                .filter(seen -> seen.incarnation() > reportedIncarnations.getOrDefault(pod.uid(), 0L))
                 .flatMap(seen -> EvidenceDecision.ended(seen, pod))
                 .or(() -> member.flatMap(one -> EvidenceDecision.neverRan(pod, one)));
     }
 
     private void forget(UUID uid) {
         deleted.remove(uid);
-        witnesses.remove(uid);
-        told.remove(uid);
+        observedRuns.remove(uid);
+        reportedIncarnations.remove(uid);
     }
 
-    private void remember(UUID uid, Witness seen) {
-        Witness before = witnesses.put(uid, seen);
+    private void remember(UUID uid, ObservedRun seen) {
+        ObservedRun before = observedRuns.put(uid, seen);
         if (!seen.settled() && (before == null || before.sinceNanos() != seen.sinceNanos())) {
             changed.checkAgain(List.of(uid), EvidenceDecision.SETTLED_AFTER);
         }
     }
 
-    private void give(GroupKey group, List<EvidenceDecision.Ended> ended, Map<EvidenceDecision.Ended, UUID> whose) {
+    private void report(
+            GroupKey group, List<EvidenceDecision.Termination> ended, Map<EvidenceDecision.Termination, UUID> podUids) {
         try {
-            int removed = nodes.give(group, ended);
-            ended.forEach(one -> Optional.ofNullable(whose.get(one)).ifPresent(uid -> {
-                told.put(uid, one.incarnation());
+            int removed = nodes.report(group, ended);
+            ended.forEach(one -> Optional.ofNullable(podUids.get(one)).ifPresent(uid -> {
+                reportedIncarnations.put(uid, one.incarnation());
                 if (deleted.containsKey(uid)) {
                     forget(uid);
                 }
@@ -142,7 +144,7 @@ public final class EvidenceReporter implements AutoCloseable {
         } catch (IOException e) {
             LOG.info("{}: could not tell the nodes that {} members ended: {}", group, ended.size(), e.toString());
             changed.checkAgain(ended.stream()
-                    .flatMap(one -> Stream.ofNullable(whose.get(one)))
+                    .flatMap(one -> Stream.ofNullable(podUids.get(one)))
                     .toList());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

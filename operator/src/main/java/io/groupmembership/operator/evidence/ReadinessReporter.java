@@ -5,9 +5,9 @@ import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
-import io.groupmembership.operator.injection.WayIn;
-import io.groupmembership.operator.node.AnyNode;
-import io.groupmembership.operator.pod.PodDirectory;
+import io.groupmembership.operator.node.AnyNodeClient;
+import io.groupmembership.operator.pod.JoinMethod;
+import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.Member;
@@ -41,10 +41,10 @@ public final class ReadinessReporter implements AutoCloseable {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final PodDirectory pods;
+    private final PodCache pods;
     private final GroupMirror mirror;
-    private final AnyNode node;
-    private final ChangedPods changed;
+    private final AnyNodeClient node;
+    private final PodCheckQueue changed;
 
     /**
      * Whether the annotation has drained a pod's member, until that is undone. A drain that somebody else has
@@ -59,12 +59,12 @@ public final class ReadinessReporter implements AutoCloseable {
      * @param nodes base URLs of the cluster's nodes, asked before each request
      * @param http the client for the nodes; this class does not close it
      */
-    public ReadinessReporter(PodDirectory pods, GroupMirror mirror, Supplier<List<URI>> nodes, HttpClient http) {
+    public ReadinessReporter(PodCache pods, GroupMirror mirror, Supplier<List<URI>> nodes, HttpClient http) {
         this.pods = pods;
         this.mirror = mirror;
-        this.node = new AnyNode(http, nodes);
+        this.node = new AnyNodeClient(http, nodes);
         // ignores groups without such pods, however often their views change
-        this.changed = new ChangedPods(
+        this.changed = new PodCheckQueue(
                 "gm-readiness-" + mirror.cluster(),
                 pods,
                 mirror,
@@ -112,7 +112,7 @@ public final class ReadinessReporter implements AutoCloseable {
     /** A pod without an agent gets no work anyway. */
     private boolean needsReportOfEnd(GroupKey group, MirroredMember member, PodInfo pod) {
         boolean isSettled = member.isDrained() || (mirror.leads(group, member) && mayKeepLead(member, pod));
-        return !(pod.wayIn() instanceof WayIn.Operator) && !(isSettled && terminating.contains(pod.uid()));
+        return !(pod.joinMethod() instanceof JoinMethod.Operator) && !(isSettled && terminating.contains(pod.uid()));
     }
 
     /** A release that has never worked does not hold up its own rollback. */
@@ -139,11 +139,11 @@ public final class ReadinessReporter implements AutoCloseable {
         boolean keepsLead = view.map(View::leader).equals(Optional.of(member.memberId())) && mayKeepLead(member, pod);
         Map<String, String> marked = new TreeMap<>(listed.get().metadata());
         marked.put(PodRun.TERMINATING, "true");
-        int status = tell(
+        int status = updateMember(
                 group, member, keepsLead ? Map.of("metadata", marked) : Map.of("metadata", marked, "drained", true));
         // older nodes refuse the mark, so only a drain keeps shards away
         if (status == 400 && (!keepsLead || mirror.hasShards(group))) {
-            tell(group, member, Map.of("drained", true));
+            updateMember(group, member, Map.of("drained", true));
         }
     }
 
@@ -161,7 +161,7 @@ public final class ReadinessReporter implements AutoCloseable {
         // also if the request gets no answer
         drains.put(pod.uid(), ours);
         if (!fields.isEmpty()) {
-            tell(group, member, fields);
+            updateMember(group, member, fields);
         }
         drains.put(pod.uid(), ours && pod.drained());
     }
@@ -176,12 +176,12 @@ public final class ReadinessReporter implements AutoCloseable {
     }
 
     /** Returns the status. The incarnation may have left in the meantime: then there is nothing to report. */
-    private int tell(GroupKey group, MirroredMember member, Map<String, ?> fields)
+    private int updateMember(GroupKey group, MirroredMember member, Map<String, ?> fields)
             throws IOException, InterruptedException {
         String path = "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/"
                 + member.memberId() + "?incarnation=" + member.incarnation();
         byte[] body = JSON.writeValueAsBytes(fields);
-        int status = node.ask(new Request("POST", path, Map.of(), body), answer -> {
+        int status = node.send(new Request("POST", path, Map.of(), body), answer -> {
             boolean over = answer.status() == 404
                     || (answer.status() == 400 && fields.containsKey("metadata"))
                     || (answer.status() == 409 && !answer.code().equals("older-node"));

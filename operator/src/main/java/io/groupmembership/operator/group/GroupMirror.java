@@ -4,15 +4,36 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.event.EventWriter;
-import io.groupmembership.operator.group.GroupFacts.Reach;
+import io.groupmembership.operator.group.cache.GroupObject;
+import io.groupmembership.operator.group.cache.MirroredCluster;
+import io.groupmembership.operator.group.cache.ObjectCache;
+import io.groupmembership.operator.group.client.GroupApiClient;
+import io.groupmembership.operator.group.client.GroupWriter;
+import io.groupmembership.operator.group.client.PodPatcher;
+import io.groupmembership.operator.group.client.SliceWriter;
+import io.groupmembership.operator.group.events.LeaderEventTask;
+import io.groupmembership.operator.group.events.RemovalEventTask;
 import io.groupmembership.operator.group.follow.ClusterFollower;
 import io.groupmembership.operator.group.follow.Departure;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredGroups;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.group.queue.MirrorMetrics;
+import io.groupmembership.operator.group.queue.WorkQueue;
+import io.groupmembership.operator.group.queue.WriteRateLimiter;
+import io.groupmembership.operator.group.queue.WriteScheduler;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
+import io.groupmembership.operator.group.status.GroupObservation.Reachability;
+import io.groupmembership.operator.group.status.GroupStatusTask;
+import io.groupmembership.operator.group.sync.LeaderTransferTask;
+import io.groupmembership.operator.group.sync.MemberHealthPoller;
+import io.groupmembership.operator.group.sync.PolicySyncTask;
+import io.groupmembership.operator.group.sync.ShardSyncTask;
+import io.groupmembership.operator.group.traffic.EndpointSliceTask;
+import io.groupmembership.operator.group.traffic.LeaderLabelTask;
+import io.groupmembership.operator.group.trial.TrialTask;
 import io.groupmembership.operator.kubernetes.ClusterKey;
-import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.View;
@@ -49,40 +70,40 @@ public final class GroupMirror implements AutoCloseable {
     private static final WorkQueue.Limits STATUSES = new WorkQueue.Limits(Duration.ofSeconds(1), 8);
     private static final WorkQueue.Limits REMOVALS = new WorkQueue.Limits(Duration.ofSeconds(5), 4);
     private static final WorkQueue.Limits LEADERS = new WorkQueue.Limits(Duration.ofSeconds(1), 4);
-    private static final WorkQueue.Limits SILENCES = new WorkQueue.Limits(Duration.ofSeconds(2), 1);
+    private static final WorkQueue.Limits HEALTH_POLLS = new WorkQueue.Limits(Duration.ofSeconds(2), 1);
     private static final WorkQueue.Limits LABELS = new WorkQueue.Limits(Duration.ofMillis(200), 4);
     private static final WorkQueue.Limits TRIALS = new WorkQueue.Limits(Duration.ofMillis(300), 4);
-    private static final int SLICE_TURNS_A_SECOND = 20;
+    private static final int SLICE_CHECKS_PER_SECOND = 20;
     /** Most checks find the same leader as before, and write nothing. */
-    private static final int LEADER_TURNS_A_SECOND = 200;
+    private static final int LEADER_CHECKS_PER_SECOND = 200;
 
-    private static final int POLICIES_A_SECOND = 50;
+    private static final int POLICIES_PER_SECOND = 50;
 
     private final MirroredCluster cluster;
-    private final GroupObjects objects;
+    private final ObjectCache cache;
     private final ClusterFollower follower;
-    private final MirrorReach reach = new MirrorReach(System.nanoTime());
+    private final ReachabilityTracker reachability = new ReachabilityTracker(System.nanoTime());
     private final MirrorMetrics metrics;
     private final WriteScheduler scheduler;
-    private final NodeApi api;
-    private final PolicyWork policyWork;
-    private final SliceWork sliceWork;
-    private final StatusWork statusWork;
-    private final SliceWork.Queues slices;
+    private final GroupApiClient api;
+    private final PolicySyncTask policyTask;
+    private final EndpointSliceTask sliceTask;
+    private final GroupStatusTask statusTask;
+    private final EndpointSliceTask.Queues slices;
     private final WriteScheduler.Queue<GroupKey> policies;
     private final WriteScheduler.Queue<GroupKey> statuses;
     private final WriteScheduler.Queue<GroupKey> removals;
     private final WriteScheduler.Queue<GroupKey> labels;
     private final WriteScheduler.Queue<GroupKey> trials;
     private final WriteScheduler.Queue<GroupKey> leaderEvents;
-    private final RemovalWork removalWork;
-    private final LeaderWork leaderWork;
-    private final Silences silences;
+    private final RemovalEventTask removalTask;
+    private final LeaderEventTask leaderEventTask;
+    private final MemberHealthPoller memberHealth;
     private final List<Consumer<GroupKey>> viewListeners = new CopyOnWriteArrayList<>();
-    private final ObjectChanges changes;
+    private final ObjectChangeDispatcher changes;
 
     // used only on the scheduler's thread
-    private Reach lastReach = Reach.INTERRUPTED;
+    private Reachability lastReachability = Reachability.INTERRUPTED;
     private boolean begun;
     private boolean complete;
 
@@ -90,101 +111,103 @@ public final class GroupMirror implements AutoCloseable {
      * @param resource the cluster as it is now; {@link #update} reports later changes
      * @param nodes base URLs of its nodes (<code>http://10.1.2.3:7700</code>), asked before each connection
      * @param http the client for the nodes; this class does not close it
-     * @param objects shared by all mirrors of the operator; must be started
+     * @param cache shared by all mirrors of the operator; must be started
      */
     public GroupMirror(
             GroupMembershipCluster resource,
             Supplier<List<URI>> nodes,
             HttpClient http,
-            GroupObjects objects,
+            ObjectCache cache,
             KubernetesClient kubernetes,
             EventWriter events,
             MeterRegistry meters,
             InstantSource clock) {
         this.cluster = new MirroredCluster(resource);
-        this.objects = objects;
+        this.cache = cache;
         this.metrics = new MirrorMetrics(meters, cluster.key());
-        this.follower = new ClusterFollower(cluster.key().toString(), nodes, http, new Follow());
-        this.scheduler = new WriteScheduler("gm-mirror-" + cluster.key(), this::look);
-        this.api = new NodeApi(new AnyNode(http, nodes, NodeApi.MAX_BYTES));
-        this.policyWork = new PolicyWork(cluster, objects, api, metrics, this::statusChanged);
-        ShardWork shardWork = new ShardWork(cluster, objects, api, this::statusChanged);
-        this.removalWork = new RemovalWork(cluster, objects, api, events);
-        this.leaderWork = new LeaderWork(objects, api, events);
-        this.silences = new Silences(objects, api, this::statusChanged);
-        this.sliceWork =
-                new SliceWork(cluster, objects, follower, new SliceWriter(kubernetes), metrics, this::statusChanged);
-        this.statusWork = new StatusWork(
+        this.follower = new ClusterFollower(cluster.key().toString(), nodes, http, new FollowerListener());
+        this.scheduler = new WriteScheduler("gm-mirror-" + cluster.key(), this::prepareRound);
+        this.api = new GroupApiClient(new AnyNodeClient(http, nodes, GroupApiClient.MAX_BYTES));
+        this.policyTask = new PolicySyncTask(cluster, cache, api, metrics, this::onStatusChanged);
+        ShardSyncTask shardTask = new ShardSyncTask(cluster, cache, api, this::onStatusChanged);
+        this.removalTask = new RemovalEventTask(cluster, cache, api, events);
+        this.leaderEventTask = new LeaderEventTask(cache, api, events);
+        this.memberHealth = new MemberHealthPoller(cache, api, this::onStatusChanged);
+        this.sliceTask = new EndpointSliceTask(
+                cluster, cache, follower, new SliceWriter(kubernetes), metrics, this::onStatusChanged);
+        this.statusTask = new GroupStatusTask(
                 cluster,
-                objects,
+                cache,
                 follower,
-                () -> reach.at(System.nanoTime()),
-                policyWork,
-                shardWork,
-                sliceWork,
-                silences,
+                () -> reachability.at(System.nanoTime()),
+                policyTask,
+                shardTask,
+                sliceTask,
+                memberHealth,
                 new GroupWriter(kubernetes),
-                this::statusWritten,
+                this::onStatusWritten,
                 metrics,
                 clock);
-        WriteScheduler.Queue<ServiceKey> leaders = scheduler.queue(
-                "leader-slices", new WorkQueue<>(new WriteWindow(LEADER_TURNS_A_SECOND), SLICES), sliceWork);
-        WriteScheduler.Queue<ServiceKey> members =
-                scheduler.queue("slices", new WorkQueue<>(new WriteWindow(SLICE_TURNS_A_SECOND), SLICES), sliceWork);
-        this.slices = new SliceWork.Queues(objects, leaders, members);
-        this.policies =
-                scheduler.queue("policy", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), POLICIES), policyWork);
-        this.statuses = scheduler.queue("group", new WorkQueue<>(objects.statusWrites(), STATUSES), statusWork);
+        WriteScheduler.Queue<ServiceKey> leaders = scheduler.addQueue(
+                "leader-slices", new WorkQueue<>(new WriteRateLimiter(LEADER_CHECKS_PER_SECOND), SLICES), sliceTask);
+        WriteScheduler.Queue<ServiceKey> members = scheduler.addQueue(
+                "slices", new WorkQueue<>(new WriteRateLimiter(SLICE_CHECKS_PER_SECOND), SLICES), sliceTask);
+        this.slices = new EndpointSliceTask.Queues(cache, leaders, members);
+        this.policies = scheduler.addQueue(
+                "policy", new WorkQueue<>(new WriteRateLimiter(POLICIES_PER_SECOND), POLICIES), policyTask);
+        this.statuses = scheduler.addQueue("group", new WorkQueue<>(cache.statusWrites(), STATUSES), statusTask);
         this.leaderEvents =
-                scheduler.queue("leader-event", new WorkQueue<>(objects.eventWrites(), LEADERS), leaderWork);
-        this.removals = scheduler.queue("removal", new WorkQueue<>(objects.eventWrites(), REMOVALS), removalWork);
-        LabelWork labelWork = new LabelWork(cluster.key(), objects, follower, kubernetes, metrics);
-        this.labels = scheduler.queue("leader-label", new WorkQueue<>(objects.labelWrites(), LABELS), labelWork);
-        WriteScheduler.Queue<GroupKey> shards =
-                scheduler.queue("shards", new WorkQueue<>(new WriteWindow(POLICIES_A_SECOND), SHARDS), shardWork);
+                scheduler.addQueue("leader-event", new WorkQueue<>(cache.eventWrites(), LEADERS), leaderEventTask);
+        this.removals = scheduler.addQueue("removal", new WorkQueue<>(cache.eventWrites(), REMOVALS), removalTask);
+        LeaderLabelTask labelTask = new LeaderLabelTask(cluster.key(), cache, follower, kubernetes, metrics);
+        this.labels = scheduler.addQueue("leader-label", new WorkQueue<>(cache.labelWrites(), LABELS), labelTask);
+        WriteScheduler.Queue<GroupKey> shards = scheduler.addQueue(
+                "shards", new WorkQueue<>(new WriteRateLimiter(POLICIES_PER_SECOND), SHARDS), shardTask);
         scheduler
-                .queue("silent", new WorkQueue<>(new WriteWindow(1), SILENCES), silences)
-                .changed(cluster.key());
-        WriteScheduler.Queue<GroupKey> heirs = scheduler.queue(
+                .addQueue("silent", new WorkQueue<>(new WriteRateLimiter(1), HEALTH_POLLS), memberHealth)
+                .markChanged(cluster.key());
+        WriteScheduler.Queue<GroupKey> transfers = scheduler.addQueue(
                 "heir",
-                new WorkQueue<>(objects.groupWrites(), LEADERS),
-                new HeirWork(cluster, objects, api, new GroupWriter(kubernetes), events));
-        TrialWork trialWork = new TrialWork(
+                new WorkQueue<>(cache.groupWrites(), LEADERS),
+                new LeaderTransferTask(cluster, cache, api, new GroupWriter(kubernetes), events));
+        TrialTask trialTask = new TrialTask(
                 cluster.key(),
-                objects,
+                cache,
                 follower,
-                silences,
-                policyWork,
+                memberHealth,
+                policyTask,
                 api,
-                new PodPatches(kubernetes),
+                new PodPatcher(kubernetes),
                 new GroupWriter(kubernetes),
                 events,
                 clock,
-                new TrialWork.Memory());
-        this.trials = scheduler.queue("trial", new WorkQueue<>(objects.groupWrites(), TRIALS), trialWork);
-        this.changes = new ObjectChanges(
+                new TrialTask.Memory());
+        this.trials = scheduler.addQueue("trial", new WorkQueue<>(cache.groupWrites(), TRIALS), trialTask);
+        this.changes = new ObjectChangeDispatcher(
                 cluster.key(),
-                objects,
+                cache,
                 follower,
                 slices,
                 policies,
                 shards,
-                heirs,
+                transfers,
                 statuses,
                 labels,
                 trials,
-                policyWork,
-                statusWork,
-                labelWork,
-                trialWork);
-        metrics.waiting("leader-slices", leaders::waiting);
-        metrics.waiting("slices", members::waiting);
-        metrics.waiting("policy", policies::waiting);
-        metrics.waiting("group", statuses::waiting);
-        metrics.waiting("leader-label", labels::waiting);
-        metrics.gauge("gm.mirror.unmirrored", "Groups with members but without an object", statusWork::notMirrored);
-        metrics.gauge("gm.mirror.connected", "1 if a node serves its events", () -> follower.isConnected() ? 1 : 0);
-        metrics.reconnects(follower::reconnects);
+                policyTask,
+                statusTask,
+                labelTask,
+                trialTask);
+        metrics.registerQueueLength("leader-slices", leaders::waiting);
+        metrics.registerQueueLength("slices", members::waiting);
+        metrics.registerQueueLength("policy", policies::waiting);
+        metrics.registerQueueLength("group", statuses::waiting);
+        metrics.registerQueueLength("leader-label", labels::waiting);
+        metrics.registerGauge(
+                "gm.mirror.unmirrored", "Groups with members but without an object", statusTask::notMirrored);
+        metrics.registerGauge(
+                "gm.mirror.connected", "1 if a node serves its events", () -> follower.isConnected() ? 1 : 0);
+        metrics.registerReconnects(follower::reconnects);
     }
 
     public void start() {
@@ -205,9 +228,9 @@ public final class GroupMirror implements AutoCloseable {
     }
 
     /** Reports what the namespaces use: a limit that is reached explains why pods are out. */
-    public void namespacesUse(List<Namespaces.Usage> usage) {
+    public void onNamespaceUsage(List<Namespaces.Usage> usage) {
         Set<String> changed = cluster.update(usage);
-        objects.groups()
+        cache.groups()
                 .all()
                 .map(GroupObject::key)
                 .filter(key -> changed.contains(key.namespace()))
@@ -221,7 +244,7 @@ public final class GroupMirror implements AutoCloseable {
 
     /** The pods with a group's label. */
     public List<PodInfo> podsOf(GroupKey group) {
-        return objects.podsOf(group);
+        return cache.podsOf(group);
     }
 
     /** How many groups have members, and how many members there are; empty until the nodes have been read. */
@@ -270,50 +293,50 @@ public final class GroupMirror implements AutoCloseable {
 
     // ---- changes at the nodes
 
-    private final class Follow implements ClusterFollower.Listener {
+    private final class FollowerListener implements ClusterFollower.Listener {
         @Override
-        public void changed(Collection<GroupKey> groups) {
+        public void onViewsChanged(Collection<GroupKey> groups) {
             for (GroupKey key : groups) {
-                statuses.changed(key);
-                labels.changed(key);
-                if (objects.hasTrials(key)) {
-                    trials.changed(key);
+                statuses.markChanged(key);
+                labels.markChanged(key);
+                if (cache.hasTrials(key)) {
+                    trials.markChanged(key);
                 }
-                if (policyWork.viewChanged(
+                if (policyTask.onViewChanged(
                         key,
                         follower.read(known -> known.summary(key, 0))
                                 .filter(summary -> summary.members() > 0)
                                 .isPresent())) {
-                    policies.changed(key);
+                    policies.markChanged(key);
                 }
-                objects.group(key).filter(object -> object.cluster().equals(Optional.of(cluster.key()))).stream()
+                cache.group(key).filter(object -> object.cluster().equals(Optional.of(cluster.key()))).stream()
                         .flatMap(GroupObject::services)
-                        .forEach(slices::changed);
+                        .forEach(slices::markChanged);
                 viewListeners.forEach(listener -> listener.accept(key));
             }
         }
 
         @Override
-        public void departed(GroupKey group, long view, List<Departure> departures) {
-            silences.departed(group, departures);
-            if (removalWork.departed(group, view, departures)) {
-                removals.changed(group);
+        public void onDeparted(GroupKey group, long view, List<Departure> departures) {
+            memberHealth.onDeparted(group, departures);
+            if (removalTask.onDeparted(group, view, departures)) {
+                removals.markChanged(group);
             }
         }
 
         @Override
-        public void connection(boolean connected) {
-            reach.connection(connected, System.nanoTime());
+        public void onConnectionChanged(boolean connected) {
+            reachability.onConnectionChanged(connected, System.nanoTime());
         }
     }
 
-    private void statusChanged(GroupKey key) {
-        statuses.changed(key);
+    private void onStatusChanged(GroupKey key) {
+        statuses.markChanged(key);
     }
 
-    private void statusWritten(GroupObject before, GroupStatus status) {
-        if (leaderWork.written(before, status)) {
-            leaderEvents.changed(before.key());
+    private void onStatusWritten(GroupObject before, GroupStatus status) {
+        if (leaderEventTask.onStatusWritten(before, status)) {
+            leaderEvents.markChanged(before.key());
         }
     }
 
@@ -323,25 +346,26 @@ public final class GroupMirror implements AutoCloseable {
      * Returns whether writes may start. Also marks everything for a check when all groups become known, and when the
      * nodes are lost or come back.
      */
-    private boolean look() {
-        if (!objects.hasSynced()) {
+    private boolean prepareRound() {
+        if (!cache.hasSynced()) {
             return false;
         }
-        Reach now = reach.at(System.nanoTime());
+        Reachability now = reachability.at(System.nanoTime());
         boolean nowComplete = complete || knowsAllGroups();
-        boolean all = !begun || nowComplete != complete || (now != lastReach && lastReach == Reach.LOST);
-        if (now == Reach.CONNECTED && lastReach != Reach.CONNECTED) {
+        boolean all =
+                !begun || nowComplete != complete || (now != lastReachability && lastReachability == Reachability.LOST);
+        if (now == Reachability.CONNECTED && lastReachability != Reachability.CONNECTED) {
             policies.retryAll();
         }
-        if (now == Reach.CONNECTED && lastReach == Reach.LOST) {
-            policyWork.forget();
+        if (now == Reachability.CONNECTED && lastReachability == Reachability.LOST) {
+            policyTask.invalidateAll();
         }
-        if (all || (now != lastReach && now == Reach.LOST)) {
+        if (all || (now != lastReachability && now == Reachability.LOST)) {
             refreshAll();
         }
         begun = true;
         complete = nowComplete;
-        lastReach = now;
+        lastReachability = now;
         return true;
     }
 
@@ -353,10 +377,10 @@ public final class GroupMirror implements AutoCloseable {
     @Override
     public void close() {
         follower.close();
-        sliceWork.close();
+        sliceTask.close();
         scheduler.close();
         changes.close();
-        statusWork.withdraw();
+        statusTask.withdrawConflicts();
         metrics.close();
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * less than 1 KB. The informer's own store is the map of these records. If it must return an object, it returns a stub
  * with the object's name and version.
  *
- * <p>The map never goes back in time: it contains the operator's own writes at once ({@link #wrote}), and ignores older
+ * <p>The map never goes back in time: it contains the operator's own writes at once ({@link #recordWrite}), and ignores older
  * events.
  *
  * @param <T> the kind
@@ -46,34 +46,34 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
     @FunctionalInterface
     public interface Listener<V> {
         /** @param before empty for a new object; {@code after} is empty for a deleted one */
-        void changed(Optional<V> before, Optional<V> after);
+        void onChanged(Optional<V> before, Optional<V> after);
     }
 
     private static final Logger LOG = Logger.getLogger(SlimInformer.class);
-    private static final long PAGE = 500;
+    private static final long PAGE_SIZE = 500;
 
     private final ConcurrentMap<String, V> records = new ConcurrentHashMap<>();
     private final List<Listener<V>> listeners = new CopyOnWriteArrayList<>();
-    private final Function<T, V> slim;
+    private final Function<T, V> toRecord;
     private final Supplier<T> blank;
     private final List<SharedIndexInformer<T>> informers;
 
     /**
      * @param objects the objects to follow
-     * @param slim creates the record of an object
+     * @param toRecord creates the record of an object
      * @param blank creates an empty object
      */
-    public SlimInformer(Informable<T> objects, Function<T, V> slim, Supplier<T> blank) {
-        this(Map.of("", objects), slim, blank);
+    public SlimInformer(Informable<T> objects, Function<T, V> toRecord, Supplier<T> blank) {
+        this(Map.of("", objects), toRecord, blank);
     }
 
     /** @param objects the objects to follow, by namespace; the key is empty if they are not limited to a namespace */
-    public SlimInformer(Map<String, ? extends Informable<T>> objects, Function<T, V> slim, Supplier<T> blank) {
-        this.slim = slim;
+    public SlimInformer(Map<String, ? extends Informable<T>> objects, Function<T, V> toRecord, Supplier<T> blank) {
+        this.toRecord = toRecord;
         this.blank = blank;
         this.informers = objects.entrySet().stream()
                 .map(entry -> entry.getValue()
-                        .withLimit(PAGE)
+                        .withLimit(PAGE_SIZE)
                         .runnableInformer(0)
                         .removeNamespaceIndex()
                         .itemStore(new Records(entry.getKey()))
@@ -115,7 +115,7 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
     }
 
     /** Stores the API server's response to one of the operator's writes, before the informer sees it. */
-    public void wrote(T object) {
+    public void recordWrite(T object) {
         put(keyOf(object), object);
     }
 
@@ -136,7 +136,7 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
     private @Nullable V put(String key, T object) {
         V record;
         try {
-            record = slim.apply(object);
+            record = toRecord.apply(object);
         } catch (RuntimeException e) {
             LOG.warnf(e, "can't read %s %s", object.getKind(), key);
             return records.get(key);
@@ -149,7 +149,7 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
                                 ? known
                                 : record);
         if (kept.equals(record)) {
-            tell(Optional.ofNullable(before), Optional.of(record));
+            notifyListeners(Optional.ofNullable(before), Optional.of(record));
         }
         return before;
     }
@@ -157,15 +157,15 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
     private @Nullable V remove(String key) {
         V before = records.remove(key);
         if (before != null) {
-            tell(Optional.of(before), Optional.empty());
+            notifyListeners(Optional.of(before), Optional.empty());
         }
         return before;
     }
 
-    private void tell(Optional<V> before, Optional<V> after) {
+    private void notifyListeners(Optional<V> before, Optional<V> after) {
         for (Listener<V> listener : listeners) {
             try {
-                listener.changed(before, after);
+                listener.onChanged(before, after);
             } catch (RuntimeException e) {
                 LOG.warn("a listener failed", e);
             }
@@ -188,17 +188,17 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
 
         @Override
         public @Nullable T put(String key, T object) {
-            return shellOf(SlimInformer.this.put(key, object));
+            return stubOf(SlimInformer.this.put(key, object));
         }
 
         @Override
         public @Nullable T remove(String key) {
-            return shellOf(SlimInformer.this.remove(key));
+            return stubOf(SlimInformer.this.remove(key));
         }
 
         @Override
         public @Nullable T get(String key) {
-            return shellOf(records.get(key));
+            return stubOf(records.get(key));
         }
 
         @Override
@@ -208,7 +208,7 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
 
         @Override
         public Stream<T> values() {
-            return keySet().map(records::get).filter(Objects::nonNull).map(this::shell);
+            return keySet().map(records::get).filter(Objects::nonNull).map(this::stub);
         }
 
         @Override
@@ -221,18 +221,18 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
             return false;
         }
 
-        private @Nullable T shellOf(@Nullable V record) {
-            return record == null ? null : shell(record);
+        private @Nullable T stubOf(@Nullable V record) {
+            return record == null ? null : stub(record);
         }
 
-        private T shell(V record) {
-            T shell = blank.get();
-            shell.setMetadata(new ObjectMetaBuilder()
+        private T stub(V record) {
+            T stub = blank.get();
+            stub.setMetadata(new ObjectMetaBuilder()
                     .withNamespace(record.namespace().isEmpty() ? null : record.namespace())
                     .withName(record.name())
                     .withResourceVersion(record.resourceVersion())
                     .build());
-            return shell;
+            return stub;
         }
     }
 

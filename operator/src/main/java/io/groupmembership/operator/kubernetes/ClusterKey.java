@@ -58,7 +58,7 @@ public record ClusterKey(String namespace, String name) implements Comparable<Cl
     }
 
     /** The shortest text that {@link #parse} reads as this key. It stays right if the namespace is copied. */
-    public String seenFrom(String ownNamespace) {
+    public String relativeTo(String ownNamespace) {
         return namespace.equals(ownNamespace) ? name : toString();
     }
 

@@ -8,9 +8,9 @@ import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.operator.event.EventWriter;
-import io.groupmembership.operator.injection.NamespaceRule;
-import io.groupmembership.operator.injection.PodNamespace;
-import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.operator.injection.placement.AllowedNamespacesRule;
+import io.groupmembership.operator.injection.placement.PodNamespace;
+import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.protocol.api.NamespaceLimits;
 import io.groupmembership.protocol.api.Namespaces;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class NamespaceSweep implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceSweep.class);
     private static final long PERIOD_SECONDS = 5;
 
-    private final NamespaceApi nodes;
+    private final NamespaceClient nodes;
     private final KubernetesClient kubernetes;
     private final Function<String, Optional<PodNamespace>> cached;
     private final EventWriter events;
@@ -68,7 +68,7 @@ public final class NamespaceSweep implements AutoCloseable {
             Consumer<List<Namespaces.Usage>> usage) {
         this.usage = usage;
         this.cluster = cluster;
-        this.nodes = new NamespaceApi(new AnyNode(http, nodes, NamespaceApi.MAX_BYTES));
+        this.nodes = new NamespaceClient(new AnyNodeClient(http, nodes, NamespaceClient.MAX_BYTES));
         this.kubernetes = kubernetes;
         this.cached = cached;
         this.events = events;
@@ -84,28 +84,31 @@ public final class NamespaceSweep implements AutoCloseable {
 
     /** The conditions of the last sweep. What it found out about other limits does not count. */
     public List<Finding> findings() {
-        NamespaceLimits wanted = WantedLimits.of(cluster.getSpec().namespaceLimits());
+        NamespaceLimits wanted = DesiredLimits.of(cluster.getSpec().namespaceLimits());
         Finding pending = limits(Status.UNKNOWN, "Pending", "the limits have not been sent to the nodes yet");
         return last.map(outcome -> List.of(outcome.wanted.equals(wanted) ? outcome.limits : pending, outcome.strayData))
-                .orElseGet(() -> wanted.equals(WantedLimits.NONE) ? List.of() : List.of(pending));
+                .orElseGet(() -> wanted.equals(DesiredLimits.NONE) ? List.of() : List.of(pending));
     }
 
     private void sweep() {
-        GroupMembershipCluster now = cluster;
+        GroupMembershipCluster current = cluster;
         try {
-            NamespaceLimits wanted = WantedLimits.of(now.getSpec().namespaceLimits());
-            last = Optional.of(new Outcome(wanted, apply(wanted), look(now)));
+            NamespaceLimits wanted = DesiredLimits.of(current.getSpec().namespaceLimits());
+            last = Optional.of(new Outcome(wanted, apply(wanted), checkStrayData(current)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.warn("{}: a sweep of namespaces failed: {}", now.getMetadata().getName(), e.toString());
+            LOG.warn(
+                    "{}: a sweep of namespaces failed: {}",
+                    current.getMetadata().getName(),
+                    e.toString());
         }
     }
 
     private Finding apply(NamespaceLimits wanted) throws InterruptedException {
-        boolean none = wanted.equals(WantedLimits.NONE);
+        boolean none = wanted.equals(DesiredLimits.NONE);
         try {
-            if (WantedLimits.mustReplace(wanted, nodes.limits())) {
+            if (DesiredLimits.mustReplace(wanted, nodes.limits())) {
                 nodes.replace(wanted);
             }
             return none
@@ -123,11 +126,11 @@ public final class NamespaceSweep implements AutoCloseable {
         return new Finding(GroupMembershipClusterStatus.LIMITS_APPLIED, status, reason, message);
     }
 
-    private Finding look(GroupMembershipCluster now) throws InterruptedException {
+    private Finding checkStrayData(GroupMembershipCluster current) throws InterruptedException {
         try {
-            Finding finding = strayData(now).finding();
+            Finding finding = strayData(current).finding();
             if (finding.status() == Status.TRUE) {
-                events.warnWhileItLasts(now, finding.reason(), finding.message());
+                events.writeRecurringWarning(current, finding.reason(), finding.message());
             }
             return finding;
         } catch (IOException | KubernetesClientException e) {
@@ -139,7 +142,7 @@ public final class NamespaceSweep implements AutoCloseable {
         }
     }
 
-    private StrayData strayData(GroupMembershipCluster now) throws IOException, InterruptedException {
+    private StrayData strayData(GroupMembershipCluster current) throws IOException, InterruptedException {
         StrayData stray = new StrayData(new TreeSet<>(), new TreeSet<>());
         List<Namespaces.Usage> all = nodes.namespaces();
         usage.accept(all);
@@ -155,13 +158,13 @@ public final class NamespaceSweep implements AutoCloseable {
                 }
                 continue;
             }
-            if (!NamespaceRule.allows(now, namespace.get())) {
+            if (!AllowedNamespacesRule.allows(current, namespace.get())) {
                 stray.notAllowed().add(name);
             }
             if (takesRoom && deleted.contains(name)) {
                 String message = "namespace " + name + " exists again, and has the data of the deleted one. If that"
                         + " was another team's: gm namespaces delete " + name;
-                events.write(now, EventWriter.Type.WARNING, "Report", "NamespaceReused", message);
+                events.write(current, EventWriter.Type.WARNING, "Report", "NamespaceReused", message);
             }
         }
         deleted = stray.deleted();

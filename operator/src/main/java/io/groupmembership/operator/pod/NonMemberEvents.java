@@ -2,7 +2,6 @@ package io.groupmembership.operator.pod;
 
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.event.EventWriter;
-import io.groupmembership.operator.injection.WaitingMessage;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import java.time.Duration;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 /** Writes events about pods that two sweeps in a row found not to be members: a pod needs a moment to join. */
 public final class NonMemberEvents {
     /** The time limit of a sweep; the next ones continue, because recent events are not repeated. */
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(5);
 
     private final EventWriter events;
     private final Function<ClusterKey, Optional<GroupMembershipCluster>> clusters;
@@ -43,35 +42,35 @@ public final class NonMemberEvents {
         for (PodInfo pod : outside) {
             Instant since = outsideSince.get(pod.uid());
             found.put(pod.uid(), since == null ? now : since);
-            if (since != null && clock.instant().isBefore(now.plus(LIMIT))) {
+            if (since != null && clock.instant().isBefore(now.plus(SWEEP_TIMEOUT))) {
                 write(pod, EventWriter.Type.ofWait(since, now));
             }
         }
         outsideSince = found;
     }
 
-    private void write(PodInfo pod, EventWriter.Type ofWait) {
-        Optional<String> relabelled = PodAbsence.relabelled(pod).map(PodAbsence::message);
+    private void write(PodInfo pod, EventWriter.Type eventType) {
+        Optional<String> relabelled = NonMemberReason.relabelled(pod).map(NonMemberReason::message);
         events.write(
                 EventWriter.pod(pod.namespace(), pod.name(), pod.uid().toString()),
-                relabelled.isPresent() ? EventWriter.Type.WARNING : ofWait,
+                relabelled.isPresent() ? EventWriter.Type.WARNING : eventType,
                 "Joining",
                 "NoMember",
-                "The pod is not a member of group " + pod.group() + ": " + relabelled.orElseGet(() -> why(pod)));
+                "The pod is not a member of group " + pod.group() + ": " + relabelled.orElseGet(() -> explain(pod)));
     }
 
     /** Whether its sidecar runs, and so would join if it could. */
     private static boolean hasAgent(PodInfo pod) {
         return pod.injected()
                 && pod.waiting().isEmpty()
-                && pod.isWanted()
+                && pod.shouldBeMember()
                 && pod.containers().stream()
                         .anyMatch(one -> one.sidecar()
-                                && one.name().equals(WaitingMessage.SIDECAR)
+                                && one.name().equals(WaitingPodMessage.SIDECAR)
                                 && one.state() instanceof ContainerState.Running);
     }
 
-    private String why(PodInfo pod) {
+    private String explain(PodInfo pod) {
         return pod.containers().stream()
                 .filter(one -> pod.memberContainers().contains(one.name()) && !one.sidecar())
                 .flatMap(one -> switch (one.state()) {
@@ -80,7 +79,7 @@ public final class NonMemberEvents {
                     case ContainerState.Terminated ended -> Stream.of(stopped(one, ended.reason()));
                 })
                 .findFirst()
-                .orElseGet(() -> WaitingMessage.whyNotIn(
+                .orElseGet(() -> WaitingPodMessage.explainNotJoined(
                         pod.namespace(),
                         pod.name(),
                         pod.cluster(),

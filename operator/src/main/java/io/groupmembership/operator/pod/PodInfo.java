@@ -1,11 +1,9 @@
 package io.groupmembership.operator.pod;
 
 import io.groupmembership.operator.informer.SlimInformer;
-import io.groupmembership.operator.injection.MemberPod;
-import io.groupmembership.operator.injection.PodRevision;
-import io.groupmembership.operator.injection.PodTrial;
-import io.groupmembership.operator.injection.WaitingPod;
-import io.groupmembership.operator.injection.WayIn;
+import io.groupmembership.operator.injection.annotations.MemberPod;
+import io.groupmembership.operator.injection.whileleader.PodRevision;
+import io.groupmembership.operator.injection.whileleader.PodTrial;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.protocol.PodRun;
@@ -27,7 +25,7 @@ import java.util.UUID;
  * @param terminating whether it is being deleted
  * @param zone of its machine
  * @param cluster the cluster in its annotation
- * @param wayIn how it becomes a member
+ * @param joinMethod how it becomes a member
  * @param memberContainers the names of the containers that make up the member
  * @param containers those of {@code spec.containers}, in order, and the sidecars
  * @param failedInit an init container that has failed, and has not succeeded since
@@ -53,7 +51,7 @@ public record PodInfo(
         String hostname,
         String subdomain,
         Optional<ClusterKey> cluster,
-        WayIn wayIn,
+        JoinMethod joinMethod,
         List<String> memberContainers,
         List<ContainerInfo> containers,
         Optional<ContainerInfo> failedInit,
@@ -66,24 +64,24 @@ public record PodInfo(
         Map<String, String> labels)
         implements SlimInformer.Info {
     /**
-     * @param runsCommand whether its command runs only while it leads
+     * @param runsWhileLeader whether its command runs only while it leads
      * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
      * @param label the value of the leader's label
-     * @param held whether it is drained because of a trial
-     * @param startLimit how long its command may take to become ready
-     * @param handsOver whether it should lose the lead if it stays unready
+     * @param drainedForTrial whether it is drained because of a trial
+     * @param startTimeout how long its command may take to become ready
+     * @param handsOverIfUnready whether it should lose the lead if it stays unready
      * @param deletionCost its annotation, if it depends on the lead
      */
     public record LeadInfo(
-            boolean runsCommand,
+            boolean runsWhileLeader,
             boolean checked,
             Optional<String> label,
             Optional<TrialInfo> trial,
-            boolean held,
+            boolean drainedForTrial,
             int priority,
             List<String> warnings,
-            Duration startLimit,
-            boolean handsOver,
+            Duration startTimeout,
+            boolean handsOverIfUnready,
             boolean hasHook,
             String deletionCost) {
         /** Shared by most pods. */
@@ -101,7 +99,7 @@ public record PodInfo(
             Optional<PodTrial> terms, PodRevision revision, String state, boolean isReady, boolean isEvicted) {}
 
     /** Whether it has a label of the leader. */
-    public boolean hasOurLabels() {
+    public boolean hasLeaderLabels() {
         return lead.label().isPresent() || labels.containsKey(MemberPod.SERVING_LABEL);
     }
 
@@ -111,7 +109,7 @@ public record PodInfo(
 
     /** Whether it has the sidecar. */
     public boolean injected() {
-        return wayIn instanceof WayIn.Sidecar;
+        return joinMethod instanceof JoinMethod.Sidecar;
     }
 
     /** Whether none of its containers will run again. */
@@ -120,7 +118,7 @@ public record PodInfo(
     }
 
     /** Whether it should be a member. */
-    public boolean isWanted() {
+    public boolean shouldBeMember() {
         return !terminating && !hasEnded();
     }
 

@@ -8,12 +8,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import io.groupmembership.operator.injection.MemberPod;
-import io.groupmembership.operator.injection.PodRevision;
-import io.groupmembership.operator.injection.PodTrial;
-import io.groupmembership.operator.injection.WaitingPod;
-import io.groupmembership.operator.injection.WayIn;
-import io.groupmembership.operator.injection.WhileLeader;
+import io.groupmembership.operator.injection.annotations.MemberPod;
+import io.groupmembership.operator.injection.whileleader.PodRevision;
+import io.groupmembership.operator.injection.whileleader.PodTrial;
+import io.groupmembership.operator.injection.whileleader.WhileLeaderOptions;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo.LeadInfo;
 import io.groupmembership.protocol.LeadPriority;
@@ -58,12 +56,12 @@ final class PodInfoReader {
                 text(spec.getHostname()),
                 text(spec.getSubdomain()).intern(),
                 MemberPod.cluster(pod, text(metadata.getNamespace())),
-                WayIn.of(pod),
+                JoinMethod.of(pod),
                 List.copyOf(MemberPod.memberContainers(pod)),
                 containers(spec, status),
                 failedInit(spec, status),
                 PodRun.LEAD_READY.equals(entry(metadata.getAnnotations(), PodRun.LEAD_ANNOTATION)),
-                "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)) || lead.held(),
+                "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)) || lead.drainedForTrial(),
                 lead,
                 WaitingPod.of(pod),
                 metadata.getCreationTimestamp() == null
@@ -84,7 +82,7 @@ final class PodInfoReader {
 
     /** A leader on trial must get traffic. Its sidecar knows sooner than the kubelet whether its own probes pass. */
     private static boolean isReadyButForTheSidecar(Pod pod, PodStatus status) {
-        return (PodTrial.of(pod).isPresent() || PodTrial.waits(pod))
+        return (PodTrial.of(pod).isPresent() || PodTrial.isPreview(pod))
                 && !status.getContainerStatuses().isEmpty()
                 && status.getContainerStatuses().stream()
                         .allMatch(container -> MemberPod.memberContainers(pod).contains(container.getName())
@@ -104,27 +102,27 @@ final class PodInfoReader {
 
     private static LeadInfo lead(Pod pod, PodStatus status) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
-        boolean runsCommand = MemberPod.runsWhileLeader(pod);
+        boolean runsWhileLeader = MemberPod.runsWhileLeader(pod);
         String leads = entry(annotations, MemberPod.LEAD_ANNOTATION);
         LeadInfo lead = new LeadInfo(
-                runsCommand,
+                runsWhileLeader,
                 MemberPod.isChecked(pod),
                 Optional.ofNullable(pod.getMetadata().getLabels()).map(labels -> labels.get(MemberPod.LEADER_LABEL)),
                 trial(pod, status),
                 "true".equals(entry(annotations, PodTrial.HOLD_ANNOTATION)),
                 priority(entry(annotations, MemberPod.PRIORITY_ANNOTATION).strip()),
-                WhileLeader.warnings(pod).stream().map(String::intern).toList(),
-                runsCommand ? PodTrial.limitOf(pod) : Duration.ZERO,
-                runsCommand && leads.equals(MemberPod.LEAD_WHILE_READY),
+                WhileLeaderOptions.warnings(pod).stream().map(String::intern).toList(),
+                runsWhileLeader ? PodTrial.timeoutOf(pod) : Duration.ZERO,
+                runsWhileLeader && leads.equals(MemberPod.LEAD_WHILE_READY),
                 MemberPod.hasHook(pod),
-                runsCommand || !leads.isEmpty() ? entry(annotations, MemberPod.DELETION_COST_ANNOTATION) : "");
+                runsWhileLeader || !leads.isEmpty() ? entry(annotations, MemberPod.DELETION_COST_ANNOTATION) : "");
         return lead.equals(LeadInfo.NONE) ? LeadInfo.NONE : lead;
     }
 
     private static Optional<PodInfo.TrialInfo> trial(Pod pod, PodStatus status) {
         ObjectMeta metadata = pod.getMetadata();
         Optional<PodTrial> terms = PodTrial.of(pod);
-        if (terms.isEmpty() && !PodTrial.waits(pod)) {
+        if (terms.isEmpty() && !PodTrial.isPreview(pod)) {
             return Optional.empty();
         }
         return Optional.of(new PodInfo.TrialInfo(

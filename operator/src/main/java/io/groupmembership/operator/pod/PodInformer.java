@@ -3,7 +3,7 @@ package io.groupmembership.operator.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.operator.informer.SlimInformer;
-import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import java.util.Optional;
 import java.util.UUID;
@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A {@link PodDirectory} based on an informer of labelled pods, with an index by UID. */
-public final class PodInformer implements PodDirectory, AutoCloseable {
+/** A {@link PodCache} based on an informer of labelled pods, with an index by UID. */
+public final class PodInformer implements PodCache, AutoCloseable {
     /**
      * How long to wait for the zones. Then pods are followed without them: the operator may lack permission to read
      * machines.

@@ -13,27 +13,27 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CertificateStepTest {
-    private static final CertificateTerms TERMS = UsualTerms.webhook("groupmembership-system");
+    private static final CertificateSpec TERMS = DefaultCertificateSpec.webhook("groupmembership-system");
     private static final CertificateIssuer ISSUER = new CertificateIssuer(TERMS);
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Instant AUTHORITY_DUE =
             START.plus(TERMS.authorityLife().dividedBy(3));
     private static final Instant SERVING_DUE = START.plus(Duration.ofDays(30));
-    private static final KeyedCertificate OLD = ISSUER.authority(START);
-    private static final KeyedCertificate NEW = ISSUER.authority(AUTHORITY_DUE);
+    private static final KeyedCertificate OLD = ISSUER.issueCa(START);
+    private static final KeyedCertificate NEW = ISSUER.issueCa(AUTHORITY_DUE);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     // ------------------------------------------------------------------ from nothing
 
     @Test
     void thereIsACaBeforeAnythingElse() {
-        assertThat(next(noTrust(), noServing(), new Stored.Absent<>(), START))
+        assertThat(next(noTrust(), noServing(), new ReadResult.Absent<>(), START))
                 .isEqualTo(new CertificateStep.IssueAuthority(List.of()));
     }
 
     @Test
     void aConfigurationWithoutABundleGetsOneBeforeAnythingIsServed() {
-        assertThat(next(new Stored.Unreadable<>("no bundle"), noServing(), authority(OLD, START), START))
+        assertThat(next(new ReadResult.Unreadable<>("no bundle"), noServing(), authority(OLD, START), START))
                 .isEqualTo(new CertificateStep.PublishTrust(List.of(OLD.certificate())));
     }
 
@@ -73,14 +73,16 @@ class CertificateStepTest {
 
     @Test
     void anUnusableCertificateIsReplacedAtOnce() {
-        CertificateTerms elsewhere = UsualTerms.webhook("elsewhere");
-        Serving wrongName =
-                new Serving(new CertificateIssuer(elsewhere).serving(OLD, START), List.of(OLD.certificate()));
-        Stored<Serving> wrongSigner = serving(ISSUER.authority(START), START, OLD);
-        Stored<Serving> unreadable = new Stored.Unreadable<>("no private key");
-        Stored<Serving> ended = serving(OLD, START.minus(TERMS.times().life()), OLD);
+        CertificateSpec elsewhere = DefaultCertificateSpec.webhook("elsewhere");
+        ServingCertificate wrongName = new ServingCertificate(
+                new CertificateIssuer(elsewhere).issueCertificate(OLD, START), List.of(OLD.certificate()));
+        ReadResult<ServingCertificate> wrongSigner = serving(ISSUER.issueCa(START), START, OLD);
+        ReadResult<ServingCertificate> unreadable = new ReadResult.Unreadable<>("no private key");
+        ReadResult<ServingCertificate> ended =
+                serving(OLD, START.minus(TERMS.times().life()), OLD);
 
-        for (Stored<Serving> bad : List.of(new Stored.Present<>(wrongName), wrongSigner, unreadable, ended)) {
+        for (ReadResult<ServingCertificate> bad :
+                List.of(new ReadResult.Present<>(wrongName), wrongSigner, unreadable, ended)) {
             assertThat(next(trust(OLD), bad, authority(OLD), START)).isEqualTo(new CertificateStep.IssueServing());
         }
     }
@@ -110,8 +112,8 @@ class CertificateStepTest {
     @Test
     void theCertificateIsSwappedOnlyWhenEveryApiServerHasReadTheBundle() {
         Instant trusted = AUTHORITY_DUE.plus(MINUTE);
-        Instant swap = trusted.plus(TERMS.times().trust());
-        Stored<Serving> serving = serving(OLD, certificateOfOld, OLD, NEW);
+        Instant swap = trusted.plus(TERMS.times().trustWait());
+        ReadResult<ServingCertificate> serving = serving(OLD, certificateOfOld, OLD, NEW);
 
         assertThat(next(trust(OLD, NEW), serving, rotating(null), trusted))
                 .isEqualTo(new CertificateStep.NoteTrusted(trusted));
@@ -123,9 +125,9 @@ class CertificateStepTest {
 
     @Test
     void theOldCaIsDroppedOnlyWhenEveryPodServesTheNewCertificate() {
-        Instant swapped = AUTHORITY_DUE.plus(TERMS.times().trust());
-        Instant drop = swapped.plus(TERMS.times().serve());
-        Stored<Serving> serving = serving(NEW, swapped, OLD, NEW);
+        Instant swapped = AUTHORITY_DUE.plus(TERMS.times().trustWait());
+        Instant drop = swapped.plus(TERMS.times().serveWait());
+        ReadResult<ServingCertificate> serving = serving(NEW, swapped, OLD, NEW);
 
         assertThat(next(trust(OLD, NEW), serving, rotating(AUTHORITY_DUE), drop.minusSeconds(1)))
                 .isEqualTo(new CertificateStep.Wait(drop));
@@ -151,9 +153,10 @@ class CertificateStepTest {
 
     @Test
     void aLostCaIsMadeAnewAndWhatItSignedStaysTrusted() {
-        KeyedCertificate stranger = ISSUER.authority(START);
-        List<Stored<Authority>> lost = List.of(new Stored.Absent<>(), new Stored.Unreadable<>("no certificate"));
-        for (Stored<Authority> authority : lost) {
+        KeyedCertificate stranger = ISSUER.issueCa(START);
+        List<ReadResult<CaState>> lost =
+                List.of(new ReadResult.Absent<>(), new ReadResult.Unreadable<>("no certificate"));
+        for (ReadResult<CaState> authority : lost) {
             assertThat(next(trust(OLD, stranger), serving(OLD, START, OLD), authority, START.plus(MINUTE)))
                     .isEqualTo(new CertificateStep.IssueAuthority(List.of(OLD.certificate())));
         }
@@ -161,43 +164,49 @@ class CertificateStepTest {
 
     @Test
     void aBundleThatSomebodyTookOutIsPutBack() {
-        assertThat(next(new Stored.Unreadable<>("none"), serving(OLD, START, OLD), authority(OLD, START), START))
+        assertThat(next(new ReadResult.Unreadable<>("none"), serving(OLD, START, OLD), authority(OLD, START), START))
                 .isEqualTo(new CertificateStep.PublishTrust(List.of(OLD.certificate())));
     }
 
     // ------------------------------------------------------------------ how the states are written down
 
     private static CertificateStep next(
-            Stored<List<X509Certificate>> trust, Stored<Serving> serving, Stored<Authority> authority, Instant now) {
+            ReadResult<List<X509Certificate>> trust,
+            ReadResult<ServingCertificate> serving,
+            ReadResult<CaState> authority,
+            Instant now) {
         return CertificateStep.next(new CertificateState(trust, serving, authority), now, TERMS);
     }
 
-    private static Stored<List<X509Certificate>> noTrust() {
-        return new Stored.Absent<>();
+    private static ReadResult<List<X509Certificate>> noTrust() {
+        return new ReadResult.Absent<>();
     }
 
-    private static Stored<List<X509Certificate>> trust(KeyedCertificate... authorities) {
-        return new Stored.Present<>(certificates(authorities));
+    private static ReadResult<List<X509Certificate>> trust(KeyedCertificate... authorities) {
+        return new ReadResult.Present<>(certificates(authorities));
     }
 
-    private static Stored<Serving> noServing() {
-        return new Stored.Absent<>();
+    private static ReadResult<ServingCertificate> noServing() {
+        return new ReadResult.Absent<>();
     }
 
-    private static Stored<Serving> serving(KeyedCertificate signer, Instant issued, KeyedCertificate... bundle) {
-        return new Stored.Present<>(new Serving(ISSUER.serving(signer, issued), certificates(bundle)));
+    private static ReadResult<ServingCertificate> serving(
+            KeyedCertificate signer, Instant issued, KeyedCertificate... bundle) {
+        return new ReadResult.Present<>(
+                new ServingCertificate(ISSUER.issueCertificate(signer, issued), certificates(bundle)));
     }
 
-    private static Stored<Authority> authority(KeyedCertificate newest) {
-        return new Stored.Present<>(new Authority(newest, List.of(), Optional.empty()));
+    private static ReadResult<CaState> authority(KeyedCertificate newest) {
+        return new ReadResult.Present<>(new CaState(newest, List.of(), Optional.empty()));
     }
 
-    private static Stored<Authority> authority(KeyedCertificate newest, Instant trustedSince) {
-        return new Stored.Present<>(new Authority(newest, List.of(), Optional.of(trustedSince)));
+    private static ReadResult<CaState> authority(KeyedCertificate newest, Instant trustedSince) {
+        return new ReadResult.Present<>(new CaState(newest, List.of(), Optional.of(trustedSince)));
     }
 
-    private static Stored<Authority> rotating(@Nullable Instant trustedSince) {
-        return new Stored.Present<>(new Authority(NEW, List.of(OLD.certificate()), Optional.ofNullable(trustedSince)));
+    private static ReadResult<CaState> rotating(@Nullable Instant trustedSince) {
+        return new ReadResult.Present<>(
+                new CaState(NEW, List.of(OLD.certificate()), Optional.ofNullable(trustedSince)));
     }
 
     private static List<X509Certificate> certificates(KeyedCertificate... authorities) {

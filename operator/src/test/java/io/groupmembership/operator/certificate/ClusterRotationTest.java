@@ -12,25 +12,27 @@ import org.junit.jupiter.api.Test;
 /** When the operator, as a client, takes a certificate of a new CA. */
 class ClusterRotationTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final ClusterHolders HOLDERS = new ClusterHolders("shop", "main");
-    private static final CertificateTerms NODE_TERMS = UsualTerms.of(HOLDERS.nodes(List.of()));
-    private static final CertificateTerms OPERATOR_TERMS = UsualTerms.of(ClusterHolders.operator());
+    private static final ClusterCertificateSubjects HOLDERS = new ClusterCertificateSubjects("shop", "main");
+    private static final CertificateSpec NODE_TERMS = DefaultCertificateSpec.of(HOLDERS.nodes(List.of()));
+    private static final CertificateSpec OPERATOR_TERMS =
+            DefaultCertificateSpec.of(ClusterCertificateSubjects.operator());
     private static final CertificateIssuer ISSUER = new CertificateIssuer(NODE_TERMS);
-    private static final KeyedCertificate OLD = ISSUER.authority(START);
-    private static final KeyedCertificate NEW = ISSUER.authority(START);
-    private static final Authority ONLY_OLD = new Authority(OLD, List.of(), Optional.empty());
-    private static final Authority BOTH = new Authority(NEW, List.of(OLD.certificate()), Optional.empty());
+    private static final KeyedCertificate OLD = ISSUER.issueCa(START);
+    private static final KeyedCertificate NEW = ISSUER.issueCa(START);
+    private static final CaState ONLY_OLD = new CaState(OLD, List.of(), Optional.empty());
+    private static final CaState BOTH = new CaState(NEW, List.of(OLD.certificate()), Optional.empty());
 
-    private static Serving nodes(KeyedCertificate signer) {
-        return new Serving(ISSUER.serving(signer, START), List.of(signer.certificate()));
+    private static ServingCertificate nodes(KeyedCertificate signer) {
+        return new ServingCertificate(ISSUER.issueCertificate(signer, START), List.of(signer.certificate()));
     }
 
-    private static Optional<Serving> operator(KeyedCertificate signer) {
-        return Optional.of(new Serving(
-                new CertificateIssuer(OPERATOR_TERMS).serving(signer, START), List.of(signer.certificate())));
+    private static Optional<ServingCertificate> operator(KeyedCertificate signer) {
+        return Optional.of(new ServingCertificate(
+                new CertificateIssuer(OPERATOR_TERMS).issueCertificate(signer, START), List.of(signer.certificate())));
     }
 
-    private static boolean due(Optional<Serving> operator, Serving nodes, Authority authority, Instant now) {
+    private static boolean due(
+            Optional<ServingCertificate> operator, ServingCertificate nodes, CaState authority, Instant now) {
         return ClusterCertificates.isDue(operator, nodes, authority, OPERATOR_TERMS, now);
     }
 
@@ -66,31 +68,32 @@ class ClusterRotationTest {
     void aNodesCertificateNamesEveryNodeAndTheServiceOfAll() {
         assertThat(HOLDERS.nodes(List.of()).dnsNames())
                 .contains("*.main-nodes.shop.svc", "main.shop.svc", "main.shop.svc.cluster.local");
-        assertThat(nodes(OLD).accepted(List.of(OLD.certificate()), HOLDERS.nodes(List.of()), START))
+        assertThat(nodes(OLD).isAccepted(List.of(OLD.certificate()), HOLDERS.nodes(List.of()), START))
                 .isTrue();
     }
 
     @Test
     void namesOfTheSpecAreAddedAndRemovedButWaitForANewCaToBeTrusted() {
-        CertificateTerms more = UsualTerms.of(HOLDERS.nodes(List.of("groups.example.com", "10.0.0.7")));
-        Serving withMore = new Serving(new CertificateIssuer(more).serving(OLD, START), List.of(OLD.certificate()));
-        Authority trusted = new Authority(OLD, List.of(), Optional.of(START));
-        Authority rotating = new Authority(NEW, List.of(OLD.certificate()), Optional.of(START));
+        CertificateSpec more = DefaultCertificateSpec.of(HOLDERS.nodes(List.of("groups.example.com", "10.0.0.7")));
+        ServingCertificate withMore = new ServingCertificate(
+                new CertificateIssuer(more).issueCertificate(OLD, START), List.of(OLD.certificate()));
+        CaState trusted = new CaState(OLD, List.of(), Optional.of(START));
+        CaState rotating = new CaState(NEW, List.of(OLD.certificate()), Optional.of(START));
 
-        assertThat(more.holder().hosts()).contains("main", "main.shop");
+        assertThat(more.subject().hosts()).contains("main", "main.shop");
         assertThat(next(nodes(OLD), trusted, more)).isEqualTo(new CertificateStep.IssueServing());
         assertThat(next(withMore, trusted, more)).isInstanceOf(CertificateStep.Wait.class);
         assertThat(next(withMore, trusted, NODE_TERMS)).isEqualTo(new CertificateStep.IssueServing());
         assertThat(next(nodes(OLD), rotating, more)).isInstanceOf(CertificateStep.WriteServingBundle.class);
     }
 
-    private static CertificateStep next(Serving served, Authority authority, CertificateTerms terms) {
+    private static CertificateStep next(ServingCertificate served, CaState authority, CertificateSpec spec) {
         return CertificateStep.next(
                 new CertificateStep.CertificateState(
-                        new Stored.Present<>(authority.bundle()),
-                        new Stored.Present<>(served),
-                        new Stored.Present<>(authority)),
+                        new ReadResult.Present<>(authority.bundle()),
+                        new ReadResult.Present<>(served),
+                        new ReadResult.Present<>(authority)),
                 START,
-                terms);
+                spec);
     }
 }

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.operator.node.NodeHttp;
+import io.groupmembership.operator.node.NodeHttpClient;
 import io.groupmembership.protocol.tls.GivenTls;
 import io.groupmembership.testing.TlsContexts;
 import java.io.IOException;
@@ -33,15 +33,16 @@ import org.junit.jupiter.api.Test;
 
 /** The operator as the client of a server that demands a certificate, at an address that no certificate names. */
 class NodeTlsTest {
-    private static final CertificateIssuer NODES =
-            new CertificateIssuer(UsualTerms.of(new ClusterHolders("shop", "main").nodes(List.of())));
-    private static final CertificateIssuer OPERATORS = new CertificateIssuer(UsualTerms.of(ClusterHolders.operator()));
+    private static final CertificateIssuer NODES = new CertificateIssuer(
+            DefaultCertificateSpec.of(new ClusterCertificateSubjects("shop", "main").nodes(List.of())));
+    private static final CertificateIssuer OPERATORS =
+            new CertificateIssuer(DefaultCertificateSpec.of(ClusterCertificateSubjects.operator()));
 
     private final Instant now = Instant.now();
-    private final KeyedCertificate ca = NODES.authority(now);
-    private final KeyedCertificate otherCa = NODES.authority(now);
+    private final KeyedCertificate ca = NODES.issueCa(now);
+    private final KeyedCertificate otherCa = NODES.issueCa(now);
     private final GivenTls tls = new GivenTls();
-    private final NodeHttp http = NodeHttp.tls(tls.toServersOf(Set.of(CertificateRequest.NODES)));
+    private final NodeHttpClient http = NodeHttpClient.tls(tls.toServersOf(Set.of(CertificateRequest.NODES)));
     private @Nullable HttpsServer server;
 
     @AfterEach
@@ -90,13 +91,13 @@ class NodeTlsTest {
     }
 
     private void use(KeyedCertificate signer, List<X509Certificate> bundle) {
-        KeyedCertificate own = OPERATORS.serving(signer, now);
+        KeyedCertificate own = OPERATORS.issueCertificate(signer, now);
         tls.use(own.key(), own.certificate(), bundle);
     }
 
     @Test
     void aNodeIsKnownByItsCaAndItsOrganizationAndTheOperatorByItsName() throws Exception {
-        serve(NODES.serving(ca, now), ca.certificate());
+        serve(NODES.issueCertificate(ca, now), ca.certificate());
         use(ca, List.of(ca.certificate()));
 
         assertThat(call()).contains("CN=operator").contains("groupmembership.io:admins");
@@ -106,13 +107,13 @@ class NodeTlsTest {
     void anotherCasNodeAndAnAdministratorWhoServesAreNotCalled() throws Exception {
         use(ca, List.of(ca.certificate()));
 
-        serve(NODES.serving(otherCa, now), ca.certificate());
+        serve(NODES.issueCertificate(otherCa, now), ca.certificate());
         assertThatThrownBy(this::call).isInstanceOf(SSLException.class);
         serving().stop(0);
 
-        CertificateIssuer admins = new CertificateIssuer(UsualTerms.of(
-                new CertificateTerms.Holder("operator", "groupmembership.io:admins", List.of("main.shop.svc"), true)));
-        serve(admins.serving(ca, now), ca.certificate());
+        CertificateIssuer admins = new CertificateIssuer(DefaultCertificateSpec.of(
+                new CertificateSpec.Subject("operator", "groupmembership.io:admins", List.of("main.shop.svc"), true)));
+        serve(admins.issueCertificate(ca, now), ca.certificate());
         assertThatThrownBy(this::call)
                 .isInstanceOf(SSLException.class)
                 .hasMessageContaining("has none of the allowed groups");
@@ -120,19 +121,19 @@ class NodeTlsTest {
 
     @Test
     void beforeThereAreCertificatesNobodyIsCalled() throws Exception {
-        serve(NODES.serving(ca, now), ca.certificate());
+        serve(NODES.issueCertificate(ca, now), ca.certificate());
 
         assertThatThrownBy(this::call).isInstanceOf(IOException.class);
     }
 
     @Test
     void certificatesChangeBetweenTwoCallsOfOneClient() throws Exception {
-        serve(NODES.serving(ca, now), ca.certificate());
+        serve(NODES.issueCertificate(ca, now), ca.certificate());
         use(ca, List.of(ca.certificate()));
         assertThat(call()).contains("CN=operator");
         serving().stop(0);
 
-        serve(NODES.serving(otherCa, now), otherCa.certificate());
+        serve(NODES.issueCertificate(otherCa, now), otherCa.certificate());
         use(otherCa, List.of(ca.certificate(), otherCa.certificate()));
         assertThat(call()).contains("CN=operator");
     }

@@ -34,10 +34,13 @@ class RotationTest {
     private static final List<Duration> API_SERVER_LAGS = List.of(Duration.ZERO, Duration.ofSeconds(60));
     private static final List<Duration> POD_LAGS = List.of(Duration.ZERO, Duration.ofSeconds(150));
     private static final Duration TICK = Duration.ofSeconds(30);
-    private static final CertificateTerms TERMS = new CertificateTerms(
-            CertificateTerms.webhook("groupmembership-system"),
+    private static final CertificateSpec TERMS = new CertificateSpec(
+            CertificateSpec.webhook("groupmembership-system"),
             Duration.ofHours(3),
-            new CertificateTimes(Duration.ofMinutes(90), UsualTerms.TIMES.trust(), UsualTerms.TIMES.serve()));
+            new CertificateTimes(
+                    Duration.ofMinutes(90),
+                    DefaultCertificateSpec.TIMES.trustWait(),
+                    DefaultCertificateSpec.TIMES.serveWait()));
 
     /** One that was found good is good until it ends. */
     private record Pair(X509Certificate served, List<X509Certificate> trusted) {}
@@ -45,10 +48,10 @@ class RotationTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private Instant due = now;
     private final InstantSource clock = () -> now;
-    private final ObjectsInMemory objects = new ObjectsInMemory(clock);
+    private final InMemoryWebhookCertificateStore objects = new InMemoryWebhookCertificateStore(clock);
     private final WebhookCertificates leader = new WebhookCertificates(objects, TERMS, clock);
     // what was read once, by the object itself: to read it at each tick would take most of the time
-    private final IdentityHashMap<Secret, Serving> servings = new IdentityHashMap<>();
+    private final IdentityHashMap<Secret, ServingCertificate> servings = new IdentityHashMap<>();
     private final IdentityHashMap<MutatingWebhookConfiguration, List<X509Certificate>> bundles =
             new IdentityHashMap<>();
     private final Set<Pair> seen = new HashSet<>();
@@ -102,7 +105,7 @@ class RotationTest {
         start();
         pass(Duration.ofMinutes(20));
 
-        objects.deleteSecret(CertificateSecrets.WEBHOOK.authorityName());
+        objects.deleteSecret(CertificateSecretCodec.WEBHOOK.authorityName());
         pass(Duration.ofMinutes(40));
 
         assertThat(authorities).hasSize(2);
@@ -112,7 +115,7 @@ class RotationTest {
     @Test
     void aCertificateThatSomebodyDeletedIsIssuedAgain() {
         start();
-        objects.deleteSecret(CertificateSecrets.WEBHOOK.servingName());
+        objects.deleteSecret(CertificateSecretCodec.WEBHOOK.servingName());
 
         pass(Duration.ofMinutes(20));
 
@@ -152,7 +155,7 @@ class RotationTest {
 
     private void check() {
         for (Duration podLag : POD_LAGS) {
-            Serving serving =
+            ServingCertificate serving =
                     servings.computeIfAbsent(objects.servedAt(now.minus(podLag)).orElseThrow(), RotationTest::serving);
             certificates.add(serving.certificate().certificate());
             assertThat(serving.certificate().certificate().getNotAfter().toInstant())
@@ -161,15 +164,18 @@ class RotationTest {
                 List<X509Certificate> bundle = bundle(now.minus(apiServerLag));
                 authorities.addAll(bundle);
                 boolean known = !seen.add(new Pair(serving.certificate().certificate(), bundle));
-                assertThat(known || serving.accepted(bundle, TERMS.holder(), now))
+                assertThat(known || serving.isAccepted(bundle, TERMS.subject(), now))
                         .as("%s: a pod that lags %s and an API server that lags %s", now, podLag, apiServerLag)
                         .isTrue();
             }
         }
     }
 
-    private static Serving serving(Secret secret) {
-        return CertificateSecrets.WEBHOOK.serving(Optional.of(secret)).found().orElseThrow();
+    private static ServingCertificate serving(Secret secret) {
+        return CertificateSecretCodec.WEBHOOK
+                .readCertificate(Optional.of(secret))
+                .found()
+                .orElseThrow();
     }
 
     private List<X509Certificate> bundle(Instant time) {
@@ -187,8 +193,8 @@ class RotationTest {
     }
 
     /** Lets time pass, and others act, before each read and write. */
-    private record Hesitant(CertificateObjects objects, Random random, Consumer<Duration> pass)
-            implements CertificateObjects {
+    private record Hesitant(WebhookCertificateStore objects, Random random, Consumer<Duration> pass)
+            implements WebhookCertificateStore {
         private void hesitate() {
             if (random.nextInt(4) == 0) {
                 pass.accept(Duration.ofMinutes(random.nextInt(21)));
@@ -220,9 +226,9 @@ class RotationTest {
         }
 
         @Override
-        public boolean trust(MutatingWebhookConfiguration read, String caBundle) {
+        public boolean patchCaBundle(MutatingWebhookConfiguration read, String caBundle) {
             hesitate();
-            return objects.trust(read, caBundle);
+            return objects.patchCaBundle(read, caBundle);
         }
     }
 }

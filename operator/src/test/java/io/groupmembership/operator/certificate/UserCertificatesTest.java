@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
-import io.groupmembership.operator.certificate.UserCertificates.Named;
+import io.groupmembership.operator.certificate.UserCertificates.NamedSecret;
 import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
@@ -57,10 +57,10 @@ class UserCertificatesTest {
         return secret.build();
     }
 
-    private static CertificateSet read(Optional<Secret> nodes, Secret operator, boolean identifies, Instant now) {
+    private static LoadedCertificates read(Optional<Secret> nodes, Secret operator, boolean identifies, Instant now) {
         return UserCertificates.read(
-                new Named("nodeSecretName", "nodes", nodes),
-                new Named("operatorSecretName", "operator", Optional.of(operator)),
+                new NamedSecret("nodeSecretName", "nodes", nodes),
+                new NamedSecret("operatorSecretName", "operator", Optional.of(operator)),
                 HOSTS,
                 identifies,
                 now);
@@ -75,7 +75,7 @@ class UserCertificatesTest {
     void eachFormOfKeyIsReadWithItsIntermediateCertificate(KeyForm form) throws Exception {
         Secret both = secret(issuer.issue(form.name(), form, NODE + OPERATOR, NAMES));
 
-        CertificateSet read = read(Optional.of(both), both, true, Instant.now());
+        LoadedCertificates read = read(Optional.of(both), both, true, Instant.now());
 
         assertThat(read.fault()).isEmpty();
         assertThat(read.credentials().orElseThrow().chain()).hasSize(2);
@@ -133,7 +133,7 @@ class UserCertificatesTest {
 
     @Test
     void theOperatorKeepsItsCredentialsIfTheNodesCertificateHasExpired() {
-        CertificateSet read =
+        LoadedCertificates read =
                 read(Optional.of(nodes), operator, true, Instant.now().plus(Duration.ofHours(25)));
 
         assertThat(read.fault().orElseThrow()).startsWith(OF_NODES + "tls.crt expired at 20");

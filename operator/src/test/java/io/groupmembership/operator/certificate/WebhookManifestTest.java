@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class WebhookManifestTest {
 
         assertThat(service.path("name").asText() + "."
                         + service.path("namespace").asText() + ".svc")
-                .isEqualTo(CertificateTerms.webhook(NAMESPACE).dnsNames().getFirst());
+                .isEqualTo(CertificateSpec.webhook(NAMESPACE).dnsNames().getFirst());
         assertThat(object("Service", service.path("name").asText())
                         .at("/metadata/namespace")
                         .asText())
@@ -49,7 +49,7 @@ class WebhookManifestTest {
         JsonNode volumes = object("Deployment", "groupmembership-webhook").at("/spec/template/spec/volumes");
 
         assertThat(volumes).hasSize(1);
-        assertThat(volumes.at("/0/secret/secretName").asText()).isEqualTo(CertificateSecrets.WEBHOOK.servingName());
+        assertThat(volumes.at("/0/secret/secretName").asText()).isEqualTo(CertificateSecretCodec.WEBHOOK.servingName());
     }
 
     @Test
@@ -75,18 +75,19 @@ class WebhookManifestTest {
 
         assertThat(named.path("resourceNames"))
                 .extracting(JsonNode::asText)
-                .containsExactly(CertificateSecrets.WEBHOOK.authorityName(), CertificateSecrets.WEBHOOK.servingName());
+                .containsExactly(
+                        CertificateSecretCodec.WEBHOOK.authorityName(), CertificateSecretCodec.WEBHOOK.servingName());
         assertThat(object("ClusterRole", "groupmembership-webhook-certificate")
                         .at("/rules/0/resourceNames/0")
                         .asText())
-                .isEqualTo(KubernetesCertificateObjects.CONFIGURATION_NAME)
+                .isEqualTo(KubernetesWebhookCertificateStore.CONFIGURATION_NAME)
                 .isEqualTo(object("MutatingWebhookConfiguration", "groupmembership")
                         .at("/metadata/name")
                         .asText());
     }
 
     private JsonNode webhook() {
-        return object("MutatingWebhookConfiguration", KubernetesCertificateObjects.CONFIGURATION_NAME)
+        return object("MutatingWebhookConfiguration", KubernetesWebhookCertificateStore.CONFIGURATION_NAME)
                 .at("/webhooks/0");
     }
 

@@ -17,6 +17,7 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.operator.certificate.CertificateTimes;
+import io.groupmembership.operator.cluster.plan.ClusterNames;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
@@ -435,7 +436,7 @@ class ClusterReconcilerTest {
         }
 
         @Override
-        public void seen(GroupMembershipCluster cluster) {
+        public void onReconcile(GroupMembershipCluster cluster) {
             uids.add(cluster.getMetadata().getUid());
             try {
                 going.await();
@@ -458,7 +459,7 @@ class ClusterReconcilerTest {
         }
 
         @Override
-        public Optional<ClusterReport.Counts> counts(GroupMembershipCluster cluster) {
+        public Optional<ClusterStatusFactory.Counts> counts(GroupMembershipCluster cluster) {
             return Optional.empty();
         }
     }

@@ -12,20 +12,20 @@ final class EventDeduplicatorTest {
 
     @Test
     void theSameEventIsNotRepeatedForHalfAnHour() {
-        assertThat(said.isNew("a", "quorum lost")).isTrue();
+        assertThat(said.recordIfNew("a", "quorum lost")).isTrue();
         now = now.plus(Duration.ofMinutes(29));
-        assertThat(said.isNew("a", "quorum lost")).isFalse();
+        assertThat(said.recordIfNew("a", "quorum lost")).isFalse();
         now = now.plus(Duration.ofMinutes(1));
-        assertThat(said.isNew("a", "quorum lost")).isTrue();
+        assertThat(said.recordIfNew("a", "quorum lost")).isTrue();
         now = now.plus(Duration.ofMinutes(29));
-        assertThat(said.isNew("a", "quorum lost")).isFalse();
+        assertThat(said.recordIfNew("a", "quorum lost")).isFalse();
     }
 
     @Test
     void aDifferentEventIsSentAtOnce() {
-        assertThat(said.isNew("a", "quorum lost")).isTrue();
-        assertThat(said.isNew("b", "quorum lost")).isTrue();
-        assertThat(said.isNew("a", "node admitted")).isTrue();
-        assertThat(said.isNew("a", "quorum lost")).isTrue();
+        assertThat(said.recordIfNew("a", "quorum lost")).isTrue();
+        assertThat(said.recordIfNew("b", "quorum lost")).isTrue();
+        assertThat(said.recordIfNew("a", "node admitted")).isTrue();
+        assertThat(said.recordIfNew("a", "quorum lost")).isTrue();
     }
 }

@@ -2,12 +2,12 @@ package io.groupmembership.operator.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.operator.evidence.EvidenceDecision.Look;
-import io.groupmembership.operator.evidence.EvidenceDecision.Witness;
+import io.groupmembership.operator.evidence.EvidenceDecision.ObservedRun;
+import io.groupmembership.operator.evidence.EvidenceDecision.PodLookup;
 import io.groupmembership.operator.group.follow.MirroredMember;
-import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.JoinMethod;
 import io.groupmembership.operator.pod.PodInfo;
 import java.time.Instant;
 import java.util.List;
@@ -22,8 +22,8 @@ class EvidenceDecisionTest {
     private static final ContainerState RUNNING = new ContainerState.Running();
     private static final long SEEN = 1_000;
     private static final long SETTLED = SEEN + EvidenceDecision.SETTLED_AFTER.toNanos();
-    private static final Witness APP_1_SEEN = new Witness(17, Map.of("app", "id-1"), SEEN, false);
-    private static final Witness APP_1 = new Witness(17, Map.of("app", "id-1"), SEEN, true);
+    private static final ObservedRun APP_1_SEEN = new ObservedRun(17, Map.of("app", "id-1"), SEEN, false);
+    private static final ObservedRun APP_1 = new ObservedRun(17, Map.of("app", "id-1"), SEEN, true);
 
     private static ContainerInfo container(String name, String id, ContainerState state) {
         return new ContainerInfo(name, id, state, Optional.empty(), 0, false, List.of());
@@ -58,7 +58,7 @@ class EvidenceDecisionTest {
                 "",
                 "",
                 Optional.empty(),
-                new WayIn.Sidecar("payments", true, true),
+                new JoinMethod.Sidecar("payments", true, true),
                 List.of("app", "helper"),
                 List.of(containers),
                 Optional.empty(),
@@ -81,9 +81,9 @@ class EvidenceDecisionTest {
 
     @Nested
     class WhatIsWitnessed {
-        private static Optional<Witness> look(
-                Optional<Witness> before, PodInfo pod, Optional<MirroredMember> member, long now) {
-            return EvidenceDecision.witness(before, pod, member, now);
+        private static Optional<ObservedRun> look(
+                Optional<ObservedRun> before, PodInfo pod, Optional<MirroredMember> member, long now) {
+            return EvidenceDecision.observeRun(before, pod, member, now);
         }
 
         @Test
@@ -111,7 +111,7 @@ class EvidenceDecisionTest {
                             pod(restarted("app", "id-2", RUNNING, end("id-1", 1))),
                             member(17),
                             SETTLED))
-                    .contains(new Witness(17, Map.of("app", "id-2"), SETTLED, false));
+                    .contains(new ObservedRun(17, Map.of("app", "id-2"), SETTLED, false));
         }
 
         @Test
@@ -139,7 +139,7 @@ class EvidenceDecisionTest {
         @Test
         void aLaterIncarnationTakesTheContainersOfItsTime() {
             assertThat(look(Optional.of(APP_1), pod(container("app", "id-2", RUNNING)), member(18), SETTLED))
-                    .contains(new Witness(18, Map.of("app", "id-2"), SETTLED, false));
+                    .contains(new ObservedRun(18, Map.of("app", "id-2"), SETTLED, false));
         }
 
         @Test
@@ -154,21 +154,21 @@ class EvidenceDecisionTest {
         @Test
         void anExitWithAnErrorIsACrash() {
             assertThat(EvidenceDecision.ended(APP_1, pod(container("app", "id-1", end("id-1", 137)), sidecar(RUNNING))))
-                    .contains(new EvidenceDecision.Ended(
-                            "shop-1", 17, true, "app ended: Error, exit code 137", Look.USEFUL));
+                    .contains(new EvidenceDecision.Termination(
+                            "shop-1", 17, true, "app ended: Error, exit code 137", PodLookup.PREFERRED));
         }
 
         @Test
         void anExitWithoutAnErrorIsNotACrash() {
             assertThat(EvidenceDecision.ended(APP_1, pod(container("app", "id-1", end("id-1", 0)))))
-                    .contains(new EvidenceDecision.Ended(
-                            "shop-1", 17, false, "app ended: Completed, exit code 0", Look.USEFUL));
+                    .contains(new EvidenceDecision.Termination(
+                            "shop-1", 17, false, "app ended: Completed, exit code 0", PodLookup.PREFERRED));
         }
 
         @Test
         void theEndIsSeenThoughTheContainerRunsAgain() {
             assertThat(EvidenceDecision.ended(APP_1, pod(restarted("app", "id-2", RUNNING, end("id-1", 1)))))
-                    .hasValueSatisfying(ended -> assertThat(ended.look()).isEqualTo(Look.REQUIRED));
+                    .hasValueSatisfying(ended -> assertThat(ended.lookup()).isEqualTo(PodLookup.REQUIRED));
         }
 
         @Test
@@ -179,15 +179,15 @@ class EvidenceDecisionTest {
 
         @Test
         void oneOfTwoContainersThatEndedProvesNothing() {
-            Witness both = new Witness(17, Map.of("app", "id-1", "helper", "id-h"), SEEN, true);
+            ObservedRun both = new ObservedRun(17, Map.of("app", "id-1", "helper", "id-h"), SEEN, true);
             assertThat(EvidenceDecision.ended(
                             both, pod(container("app", "id-1", end("id-1", 1)), container("helper", "id-h", RUNNING))))
                     .isEmpty();
             assertThat(EvidenceDecision.ended(
                             both,
                             pod(container("app", "id-1", end("id-1", 0)), container("helper", "id-h", end("id-h", 2)))))
-                    .contains(new EvidenceDecision.Ended(
-                            "shop-1", 17, true, "helper ended: Error, exit code 2", Look.USEFUL));
+                    .contains(new EvidenceDecision.Termination(
+                            "shop-1", 17, true, "helper ended: Error, exit code 2", PodLookup.PREFERRED));
         }
 
         @Test
@@ -218,7 +218,7 @@ class EvidenceDecisionTest {
 
     @Nested
     class WhatADeletedPodProves {
-        private static Optional<EvidenceDecision.Ended> deleted(PodInfo pod) {
+        private static Optional<EvidenceDecision.Termination> deleted(PodInfo pod) {
             return EvidenceDecision.deleted(pod, member(17).orElseThrow());
         }
 
@@ -231,8 +231,8 @@ class EvidenceDecisionTest {
         @Test
         void thatItsMemberLeftOnceNothingRunsHoweverItEnded() {
             assertThat(deleted(pod(true, container("app", "id-1", end("id-1", 143)), sidecar(end("id-s", 137)))))
-                    .contains(new EvidenceDecision.Ended(
-                            "shop-1", 17, false, "the pod was deleted, and has ended", Look.NONE));
+                    .contains(new EvidenceDecision.Termination(
+                            "shop-1", 17, false, "the pod was deleted, and has ended", PodLookup.NONE));
         }
 
         @Test
@@ -263,7 +263,7 @@ class EvidenceDecisionTest {
         private static final PodInfo FIRST_RUN =
                 pod(container("app", "id-1", RUNNING), container("helper", "h", RUNNING));
 
-        private static Optional<EvidenceDecision.Ended> endedRun(PodInfo pod) {
+        private static Optional<EvidenceDecision.Termination> endedRun(PodInfo pod) {
             long run = MirroredMember.fingerprint(FIRST_RUN.run().orElseThrow());
             return EvidenceDecision.endedRun(pod, new MirroredMember("shop-1", 17, Optional.of(UID), run));
         }
@@ -278,13 +278,14 @@ class EvidenceDecisionTest {
             assertThat(endedRun(pod(
                             restarted("app", "", new ContainerState.Waiting("CrashLoopBackOff"), end("id-9", 1)),
                             container("helper", "h", end("h", 0)))))
-                    .contains(new EvidenceDecision.Ended("shop-1", 17, true, "ended: Error, exit code 1", Look.USEFUL));
+                    .contains(new EvidenceDecision.Termination(
+                            "shop-1", 17, true, "ended: Error, exit code 1", PodLookup.PREFERRED));
         }
 
         @Test
         void toHaveTheirLeaseWaitedForIfSomethingRunsAgain() {
             assertThat(endedRun(pod(container("app", "id-2", RUNNING), container("helper", "h", RUNNING))))
-                    .hasValueSatisfying(ended -> assertThat(ended.look()).isEqualTo(Look.REQUIRED));
+                    .hasValueSatisfying(ended -> assertThat(ended.lookup()).isEqualTo(PodLookup.REQUIRED));
         }
 
         @Test
@@ -293,8 +294,8 @@ class EvidenceDecisionTest {
 
             assertThat(EvidenceDecision.neverRan(
                             pod(container("app", "", new ContainerState.Waiting("ErrImagePull"))), letIn))
-                    .contains(new EvidenceDecision.Ended(
-                            "shop-1", 17, true, "app does not run: ErrImagePull", Look.REQUIRED));
+                    .contains(new EvidenceDecision.Termination(
+                            "shop-1", 17, true, "app does not run: ErrImagePull", PodLookup.REQUIRED));
             assertThat(EvidenceDecision.neverRan(
                             pod(container("app", "", new ContainerState.Waiting("PodInitializing"))), letIn))
                     .isEmpty();

@@ -18,9 +18,10 @@ import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.evidence.ReadinessReporter;
+import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.follow.WatchServer;
-import io.groupmembership.operator.group.slice.SliceObjects;
-import io.groupmembership.operator.injection.MemberPod;
+import io.groupmembership.operator.group.slice.SliceCodec;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodInformer;
@@ -47,7 +48,7 @@ final class GroupMirrorTest {
     private final KubernetesClient kubernetes = server.client();
     private final HttpClient http = HttpClient.newHttpClient();
     private final PodInformer pods = new PodInformer(kubernetes, WatchedNamespaces.ALL);
-    private final GroupObjects objects = new GroupObjects(kubernetes, WatchedNamespaces.ALL, pods);
+    private final ObjectCache objects = new ObjectCache(kubernetes, WatchedNamespaces.ALL, pods);
     private WatchServer node;
     private GroupMirror mirror;
     private ReadinessReporter readiness;
@@ -193,7 +194,7 @@ final class GroupMirrorTest {
                 .v1()
                 .endpointSlices()
                 .inNamespace("shop")
-                .withLabel(SliceObjects.SERVICE_LABEL, service)
+                .withLabel(SliceCodec.SERVICE_LABEL, service)
                 .list()
                 .getItems()
                 .stream()

@@ -161,7 +161,7 @@ final class PodInfoReaderTest {
                     - {name: migrate, restartCount: 2, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 7}}}
                 """).all().findFirst().orElseThrow();
 
-        assertThat(PodAbsence.of(pod, new ClusterKey("shop", "gm"), false, Optional.empty())
+        assertThat(NonMemberReason.of(pod, new ClusterKey("shop", "gm"), false, Optional.empty())
                         .message())
                 .startsWith("container migrate exited with code 7, restarts: 2");
     }

@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Pods that never change. */
-public record PodList(List<PodInfo> pods) implements PodDirectory {
+public record PodList(List<PodInfo> pods) implements PodCache {
     public static PodList of(String... yamls) {
         return new PodList(Stream.of(yamls)
                 .map(yaml -> PodInfoReader.read(Serialization.unmarshal(yaml, Pod.class), _ -> ""))

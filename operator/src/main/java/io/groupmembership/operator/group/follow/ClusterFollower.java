@@ -5,7 +5,7 @@ import io.groupmembership.client.http.HttpClientTransport;
 import io.groupmembership.client.http.NodeStream;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.client.http.Transport;
-import io.groupmembership.operator.node.AnyNode;
+import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.protocol.Limits;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +28,7 @@ import org.jboss.logging.Logger;
 /**
  * Follows the groups of one cluster through the event stream of one of its nodes, and switches to another node if that
  * fails. Keeps what it knows while no node serves. One virtual thread reads, another checks the connection ({@link
- * StreamHealth}).
+ * StreamHealthCheck}).
  */
 public final class ClusterFollower implements AutoCloseable {
     /** More than the nodes keep, because they may drop an empty group without an event. */
@@ -41,13 +41,13 @@ public final class ClusterFollower implements AutoCloseable {
     /** Called with changes, on the follower's thread, which it must not block. */
     public interface Listener {
         /** The views of these groups may have changed. */
-        void changed(Collection<GroupKey> groups);
+        void onViewsChanged(Collection<GroupKey> groups);
 
         /** A new view no longer has these memberships. Missed departures are not reported later. */
-        void departed(GroupKey group, long view, List<Departure> departures);
+        void onDeparted(GroupKey group, long view, List<Departure> departures);
 
         /** The stream was connected or lost. */
-        void connection(boolean connected);
+        void onConnectionChanged(boolean connected);
     }
 
     private final String cluster;
@@ -59,7 +59,7 @@ public final class ClusterFollower implements AutoCloseable {
     private final AtomicLong reconnects = new AtomicLong();
     private final Thread thread;
     private volatile boolean connected;
-    private Optional<Thread> guard = Optional.empty();
+    private Optional<Thread> healthCheck = Optional.empty();
     private int contradictions;
 
     /**
@@ -68,7 +68,7 @@ public final class ClusterFollower implements AutoCloseable {
      */
     public ClusterFollower(String cluster, Supplier<List<URI>> nodes, HttpClient http, Listener listener) {
         this.cluster = cluster;
-        this.transport = AnyNode.transport(http);
+        this.transport = AnyNodeClient.transport(http);
         this.stream = new NodeStream(this::open, nodes, Request.get("/v1/watch"));
         this.listener = listener;
         this.thread = Thread.ofVirtual().name("gm-follow-" + cluster).unstarted(this::run);
@@ -79,10 +79,10 @@ public final class ClusterFollower implements AutoCloseable {
     }
 
     /** Reads the groups between two events. */
-    public <R> R read(Function<MirroredGroups, R> look) {
+    public <R> R read(Function<MirroredGroups, R> reader) {
         lock.lock();
         try {
-            return look.apply(groups);
+            return reader.apply(groups);
         } finally {
             lock.unlock();
         }
@@ -104,15 +104,16 @@ public final class ClusterFollower implements AutoCloseable {
         } catch (InterruptedException e) {
             // closed
         } finally {
-            disconnected();
+            onDisconnected();
         }
     }
 
-    private Transport.Opened open(URI node, Request request, Duration silenceLimit)
+    private Transport.Opened open(URI node, Request request, Duration idleTimeout)
             throws IOException, InterruptedException {
         CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
-        guard = Optional.of(Thread.ofVirtual().name("gm-guard-" + cluster).start(() -> guard(node, abandoned)));
-        return transport.open(node, request, silenceLimit, abandoned);
+        healthCheck = Optional.of(
+                Thread.ofVirtual().name("gm-guard-" + cluster).start(() -> runHealthCheck(node, abandoned)));
+        return transport.open(node, request, idleTimeout, abandoned);
     }
 
     private final class Reader implements NodeStream.Reader {
@@ -129,16 +130,16 @@ public final class ClusterFollower implements AutoCloseable {
         }
 
         @Override
-        public void ended(Failure why, boolean wasRead) {
-            if (why.cause() instanceof RuntimeException e) {
+        public void ended(Failure failure, boolean wasRead) {
+            if (failure.cause() instanceof RuntimeException e) {
                 LOG.warnf(e, "can't follow the groups of %s", cluster);
             }
             LOG.logf(
                     connected ? Logger.Level.INFO : Logger.Level.DEBUG,
                     "the stream of %s ended: %s",
                     cluster,
-                    why.message());
-            disconnected();
+                    failure.message());
+            onDisconnected();
         }
 
         @Override
@@ -148,17 +149,17 @@ public final class ClusterFollower implements AutoCloseable {
         }
     }
 
-    private void disconnected() {
-        guard.ifPresent(Thread::interrupt);
+    private void onDisconnected() {
+        healthCheck.ifPresent(Thread::interrupt);
         try {
             read(model -> {
-                model.disconnected();
+                model.onDisconnected();
                 return true;
             });
             if (connected) {
                 connected = false;
                 reconnects.incrementAndGet();
-                listener.connection(false);
+                listener.onConnectionChanged(false);
             }
         } catch (RuntimeException e) {
             LOG.warnf(e, "can't report the end of the stream of %s", cluster);
@@ -168,7 +169,7 @@ public final class ClusterFollower implements AutoCloseable {
     private void readEvents(EventReader events) throws IOException {
         boolean resumed = read(model -> model.position().isPresent());
         if (resumed) {
-            served();
+            markConnected();
         }
         for (Optional<WatchEvent> event = events.next();
                 event.isPresent() && !stream.isStopped();
@@ -177,13 +178,13 @@ public final class ClusterFollower implements AutoCloseable {
             switch (read(model -> model.apply(next))) {
                 case MirroredGroups.Effect.Changed(Collection<GroupKey> changed) -> {
                     if (read(model -> model.position().isPresent())) {
-                        served();
+                        markConnected();
                     }
-                    listener.changed(changed);
+                    listener.onViewsChanged(changed);
                     if (next instanceof WatchEvent.Change change
                             && !changed.isEmpty()
                             && !change.left().isEmpty()) {
-                        listener.departed(change.group(), change.view(), change.left());
+                        listener.onDeparted(change.group(), change.view(), change.left());
                     }
                 }
                 case MirroredGroups.Effect.Contradiction(String reason) -> {
@@ -196,20 +197,20 @@ public final class ClusterFollower implements AutoCloseable {
     }
 
     /** Everything is known, and further changes come through the stream. */
-    private void served() {
+    private void markConnected() {
         contradictions = 0;
         if (!connected) {
             connected = true;
             LOG.infof("following the groups of %s", cluster);
-            listener.connection(true);
+            listener.onConnectionChanged(true);
         }
     }
 
-    private void guard(URI node, CompletableFuture<Boolean> abandoned) {
+    private void runHealthCheck(URI node, CompletableFuture<Boolean> abandoned) {
         try {
-            for (int unanswered = 0; StreamHealth.isGood(unanswered); ) {
-                TimeUnit.NANOSECONDS.sleep(StreamHealth.ASK_EVERY.toNanos());
-                unanswered = StreamHealth.answers(transport, node) ? 0 : unanswered + 1;
+            for (int unanswered = 0; StreamHealthCheck.isHealthy(unanswered); ) {
+                TimeUnit.NANOSECONDS.sleep(StreamHealthCheck.INTERVAL.toNanos());
+                unanswered = StreamHealthCheck.probe(transport, node) ? 0 : unanswered + 1;
             }
             LOG.logf(
                     connected ? Logger.Level.INFO : Logger.Level.DEBUG,

@@ -17,10 +17,10 @@ final class EventReader {
     private final EventStream events;
     private final ViewReader views;
 
-    /** @param mostMembers the limit for one view */
-    EventReader(InputStream in, int mostMembers) {
+    /** @param maxMembers the limit for one view */
+    EventReader(InputStream in, int maxMembers) {
         this.events = new EventStream(in);
-        this.views = new ViewReader(mostMembers);
+        this.views = new ViewReader(maxMembers);
     }
 
     /**
@@ -38,7 +38,7 @@ final class EventReader {
             OptionalLong id = id(read.get().id());
             Optional<WatchEvent> event = read.get().data();
             if (event == null) {
-                return Optional.of(new WatchEvent.Nothing(id));
+                return Optional.of(new WatchEvent.NoGroups(id));
             }
             if (event.isPresent()) {
                 return Optional.of(withId(event.get(), id));
@@ -56,11 +56,11 @@ final class EventReader {
 
     private static WatchEvent withId(WatchEvent event, OptionalLong id) {
         return switch (event) {
-            case WatchEvent.Whole whole -> new WatchEvent.Whole(whole.group(), whole.view(), whole.members(), id);
+            case WatchEvent.FullView whole -> new WatchEvent.FullView(whole.group(), whole.view(), whole.members(), id);
             case WatchEvent.Change change ->
                 new WatchEvent.Change(
                         change.group(), change.view(), change.joined(), change.left(), change.amended(), id);
-            case WatchEvent.Nothing nothing -> new WatchEvent.Nothing(id);
+            case WatchEvent.NoGroups nothing -> new WatchEvent.NoGroups(id);
         };
     }
 

@@ -41,11 +41,11 @@ public final class MirroredGroups {
 
     private static final class Group {
         private long view;
-        private MemberTable members = new MemberTable();
+        private PackedMemberList members = new PackedMemberList();
     }
 
-    private final int mostGroups;
-    private final int mostMembers;
+    private final int maxGroups;
+    private final int maxMembers;
     private final Map<GroupKey, Group> groups = new HashMap<>();
     private int members;
     private boolean complete;
@@ -53,19 +53,19 @@ public final class MirroredGroups {
     /** The groups in the current series of whole views so far. */
     private Optional<Set<GroupKey>> series = Optional.empty();
 
-    MirroredGroups(int mostGroups, int mostMembers) {
-        this.mostGroups = mostGroups;
-        this.mostMembers = mostMembers;
+    MirroredGroups(int maxGroups, int maxMembers) {
+        this.maxGroups = maxGroups;
+        this.maxMembers = maxMembers;
     }
 
     Effect apply(WatchEvent event) {
         Effect effect = switch (event) {
-            case WatchEvent.Whole whole -> replace(whole);
+            case WatchEvent.FullView whole -> replace(whole);
             case WatchEvent.Change change -> change(change);
-            case WatchEvent.Nothing nothing -> endSeries(new HashSet<>(), new ArrayList<>());
+            case WatchEvent.NoGroups nothing -> endSeries(new HashSet<>(), new ArrayList<>());
         };
         if (effect instanceof Effect.Contradiction) {
-            beginAnew();
+            resetPosition();
         } else if (event.id().isPresent()) {
             position = event.id();
         }
@@ -73,17 +73,17 @@ public final class MirroredGroups {
     }
 
     /** Forgets the position to resume from, but keeps the groups. */
-    void beginAnew() {
+    void resetPosition() {
         position = OptionalLong.empty();
         series = Optional.empty();
     }
 
     /** Call this when a stream ends: an incomplete series of whole views does not continue in the next stream. */
-    void disconnected() {
+    void onDisconnected() {
         series = Optional.empty();
     }
 
-    private Effect replace(WatchEvent.Whole whole) {
+    private Effect replace(WatchEvent.FullView whole) {
         Set<GroupKey> seen = series.orElseGet(HashSet::new);
         series = Optional.of(seen);
         position = OptionalLong.empty();
@@ -94,7 +94,7 @@ public final class MirroredGroups {
         group.members = whole.members();
         List<GroupKey> changed = new ArrayList<>();
         changed.add(whole.group());
-        return whole.id().isPresent() ? endSeries(seen, changed) : bounded(changed);
+        return whole.id().isPresent() ? endSeries(seen, changed) : checkLimits(changed);
     }
 
     private Effect endSeries(Set<GroupKey> seen, List<GroupKey> changed) {
@@ -107,7 +107,7 @@ public final class MirroredGroups {
             }
             return forgotten;
         });
-        Effect effect = bounded(changed);
+        Effect effect = checkLimits(changed);
         complete |= effect instanceof Effect.Changed;
         return effect;
     }
@@ -147,20 +147,20 @@ public final class MirroredGroups {
         }
         change.left().stream().mapToLong(Departure::incarnation).forEach(group.members::remove);
         change.joined().forEach(group.members::add);
-        MemberTable living = group.members;
+        PackedMemberList living = group.members;
         change.amended().stream()
                 .filter(member -> living.contains(member.incarnation()))
                 .forEach(living::amend);
         members += change.joined().size() - change.left().size();
         group.view = change.view();
         groups.put(change.group(), group);
-        return bounded(List.of(change.group()));
+        return checkLimits(List.of(change.group()));
     }
 
-    private Effect bounded(Collection<GroupKey> changed) {
-        if (groups.size() > mostGroups || members > mostMembers) {
+    private Effect checkLimits(Collection<GroupKey> changed) {
+        if (groups.size() > maxGroups || members > maxMembers) {
             return new Effect.Contradiction("there are " + groups.size() + " groups and " + members
-                    + " members, but the limits are " + mostGroups + " and " + mostMembers);
+                    + " members, but the limits are " + maxGroups + " and " + maxMembers);
         }
         return new Effect.Changed(changed);
     }
@@ -176,20 +176,20 @@ public final class MirroredGroups {
     }
 
     public Counts counts() {
-        int inhabited = 0;
+        int nonEmpty = 0;
         for (Group group : groups.values()) {
-            inhabited += group.members.size() > 0 ? 1 : 0;
+            nonEmpty += group.members.size() > 0 ? 1 : 0;
         }
-        return new Counts(inhabited, members);
+        return new Counts(nonEmpty, members);
     }
 
-    /** @param mostIds how many ids to return; the result is empty for a group that the nodes don't know */
-    public Optional<GroupSummary> summary(GroupKey key, int mostIds) {
+    /** @param maxIds how many ids to return; the result is empty for a group that the nodes don't know */
+    public Optional<GroupSummary> summary(GroupKey key, int maxIds) {
         return Optional.ofNullable(groups.get(key))
                 .map(group -> new GroupSummary(
                         group.view,
                         group.members.size(),
-                        group.members.firstIds(mostIds),
+                        group.members.firstIds(maxIds),
                         group.members.leader().map(MirroredMember::memberId)));
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param run a fingerprint of the pod's application run, because the full text would take too much memory for a million
  *     members; 0 if it is unknown
  * @param address the one that it joined with; empty for a member with a run, whose pod has the address
- * @param standing null for a member that can lead in its normal order
+ * @param leadStatus null for a member that can lead in its normal order
  */
 public record MirroredMember(
         String memberId,
@@ -19,7 +19,7 @@ public record MirroredMember(
         Optional<UUID> podUid,
         long run,
         String address,
-        @Nullable LeadStatus standing) {
+        @Nullable LeadStatus leadStatus) {
     private static final long PRIME = 0x100000001b3L;
 
     public MirroredMember(String memberId, long incarnation, Optional<UUID> podUid) {
@@ -31,21 +31,21 @@ public record MirroredMember(
     }
 
     public boolean isDrained() {
-        return standing != null && standing.drained();
+        return leadStatus != null && leadStatus.drained();
     }
 
     /** Whether the nodes consider its application ready to lead. */
     public boolean isReady() {
-        return standing == null || standing.ready();
+        return leadStatus == null || leadStatus.ready();
     }
 
     public boolean isStandby() {
-        return standing != null && standing.standby();
+        return leadStatus != null && leadStatus.standby();
     }
 
     /** Its fencing token, if it leads. */
     public long leadOrder() {
-        return standing == null ? incarnation : standing.leadOrder();
+        return leadStatus == null ? incarnation : leadStatus.leadOrder();
     }
 
     /** The fingerprint of a run as {@link io.groupmembership.protocol.PodRun} writes it; never 0. */

@@ -9,10 +9,10 @@ import java.time.Duration;
  * at once.
  */
 final class ReconnectDelay {
-    private static final Duration FIRST = Duration.ofMillis(100);
-    private static final Duration LONGEST = Duration.ofSeconds(5);
-    private static final Duration FIRST_ANEW = Duration.ofSeconds(1);
-    private static final Duration LONGEST_ANEW = Duration.ofSeconds(60);
+    private static final Duration INITIAL = Duration.ofMillis(100);
+    private static final Duration MAX = Duration.ofSeconds(5);
+    private static final Duration INITIAL_AFTER_CONTRADICTION = Duration.ofSeconds(1);
+    private static final Duration MAX_AFTER_CONTRADICTION = Duration.ofSeconds(60);
     private static final int MAX_DOUBLINGS = 10;
 
     private ReconnectDelay() {}
@@ -24,13 +24,13 @@ final class ReconnectDelay {
      */
     static Duration of(int failures, int contradictions, double random) {
         Duration whole = contradictions > 0
-                ? doubled(FIRST_ANEW, contradictions - 1, LONGEST_ANEW)
-                : failures == 0 ? Duration.ZERO : doubled(FIRST, failures - 1, LONGEST);
+                ? doubled(INITIAL_AFTER_CONTRADICTION, contradictions - 1, MAX_AFTER_CONTRADICTION)
+                : failures == 0 ? Duration.ZERO : doubled(INITIAL, failures - 1, MAX);
         return Duration.ofNanos((long) (whole.toNanos() * (1 - random / 5)));
     }
 
-    private static Duration doubled(Duration first, int times, Duration most) {
+    private static Duration doubled(Duration first, int times, Duration max) {
         Duration delay = first.multipliedBy(1L << Math.min(times, MAX_DOUBLINGS));
-        return delay.compareTo(most) > 0 ? most : delay;
+        return delay.compareTo(max) > 0 ? max : delay;
     }
 }

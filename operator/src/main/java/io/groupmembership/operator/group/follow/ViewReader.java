@@ -26,21 +26,21 @@ final class ViewReader {
     /** The metadata key with the UID of the member's pod. */
     static final String POD_UID = "kubernetes.io/pod-uid";
 
-    private static final int LONGEST_TEXT = 16 * 1024;
-    private static final int DEEPEST = 16;
+    private static final int MAX_TEXT_LENGTH = 16 * 1024;
+    private static final int MAX_DEPTH = 16;
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(LONGEST_TEXT)
-                    .maxNameLength(LONGEST_TEXT)
-                    .maxNestingDepth(DEEPEST)
+                    .maxStringLength(MAX_TEXT_LENGTH)
+                    .maxNameLength(MAX_TEXT_LENGTH)
+                    .maxNestingDepth(MAX_DEPTH)
                     .build())
             .build();
 
-    private final int mostMembers;
+    private final int maxMembers;
 
-    ViewReader(int mostMembers) {
-        this.mostMembers = mostMembers;
+    ViewReader(int maxMembers) {
+        this.maxMembers = maxMembers;
     }
 
     /**
@@ -56,7 +56,7 @@ final class ViewReader {
         String namespace = "";
         String group = "";
         long view = -1;
-        MemberTable members = new MemberTable();
+        PackedMemberList members = new PackedMemberList();
         List<MirroredMember> joined = new ArrayList<>();
         List<Departure> left = new ArrayList<>();
         List<MirroredMember> amended = new ArrayList<>();
@@ -72,8 +72,8 @@ final class ViewReader {
                     case "members" -> {
                         expect(value, JsonToken.START_ARRAY);
                         while (json.nextToken() != JsonToken.END_ARRAY) {
-                            if (members.size() >= mostMembers) {
-                                throw new IOException("a view has more than " + mostMembers + " members");
+                            if (members.size() >= maxMembers) {
+                                throw new IOException("a view has more than " + maxMembers + " members");
                             }
                             MirroredMember member = member(json);
                             if (!members.add(member)) {
@@ -98,7 +98,7 @@ final class ViewReader {
         GroupKey key = new GroupKey(namespace, group);
         if (whole) {
             members.trim();
-            return new WatchEvent.Whole(key, view, members, OptionalLong.empty());
+            return new WatchEvent.FullView(key, view, members, OptionalLong.empty());
         }
         return new WatchEvent.Change(
                 key, view, List.copyOf(joined), List.copyOf(left), List.copyOf(amended), OptionalLong.empty());
@@ -107,8 +107,8 @@ final class ViewReader {
     private void readMembers(JsonParser json, JsonToken first, List<MirroredMember> members) throws IOException {
         expect(first, JsonToken.START_ARRAY);
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            if (members.size() >= mostMembers) {
-                throw new IOException("a change has more than " + mostMembers + " members");
+            if (members.size() >= maxMembers) {
+                throw new IOException("a change has more than " + maxMembers + " members");
             }
             members.add(member(json));
         }
@@ -154,14 +154,14 @@ final class ViewReader {
             }
         }
         checkMember(memberId, incarnation);
-        boolean usual = leadOrder < 0 && !standby;
+        boolean isDefault = leadOrder < 0 && !standby;
         return new MirroredMember(
                 memberId,
                 incarnation,
                 podUid,
                 run,
                 run == 0 && address.length() <= Limits.ADDRESS_CHARACTERS ? address : "",
-                usual ? null : new LeadStatus(drained, ready, leadOrder < 0 ? incarnation : leadOrder, standby));
+                isDefault ? null : new LeadStatus(drained, ready, leadOrder < 0 ? incarnation : leadOrder, standby));
     }
 
     private static Departure departure(JsonParser json) throws IOException {

@@ -13,7 +13,7 @@ sealed interface WatchEvent {
      *
      * @param members the receiver of the event may change it
      */
-    record Whole(GroupKey group, long view, MemberTable members, OptionalLong id) implements WatchEvent {}
+    record FullView(GroupKey group, long view, PackedMemberList members, OptionalLong id) implements WatchEvent {}
 
     /**
      * The difference between a view and the previous one; apply departures first.
@@ -30,5 +30,5 @@ sealed interface WatchEvent {
             implements WatchEvent {}
 
     /** Only an id: the whole state of a cluster without groups. */
-    record Nothing(OptionalLong id) implements WatchEvent {}
+    record NoGroups(OptionalLong id) implements WatchEvent {}
 }

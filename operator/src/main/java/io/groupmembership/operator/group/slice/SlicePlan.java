@@ -119,8 +119,8 @@ public record SlicePlan(List<Change> changes) {
             return stale ? 0 : MAX_ENDPOINTS - endpoints.size();
         }
 
-        void take(int most, SequencedMap<UUID, SliceEndpoint> missing) {
-            for (int taken = 0; taken < most && !missing.isEmpty(); taken++) {
+        void take(int max, SequencedMap<UUID, SliceEndpoint> missing) {
+            for (int taken = 0; taken < max && !missing.isEmpty(); taken++) {
                 endpoints.add(missing.pollFirstEntry().getValue());
                 changed = true;
             }
@@ -152,12 +152,12 @@ public record SlicePlan(List<Change> changes) {
                 Draft draft = new Draft(slice, !slice.ownerUid().equals(service.uid()));
                 draft.changed =
                         !slice.cluster().equals(cluster) || slice.endpoints().isEmpty();
-                for (SliceEndpoint there : slice.endpoints()) {
+                for (SliceEndpoint actual : slice.endpoints()) {
                     Optional<SliceEndpoint> kept = draft.room() == 0
                             ? Optional.empty()
-                            : there.podUid().flatMap(uid -> Optional.ofNullable(missing.remove(uid)));
+                            : actual.podUid().flatMap(uid -> Optional.ofNullable(missing.remove(uid)));
                     kept.ifPresent(draft.endpoints::add);
-                    draft.changed |= !kept.equals(Optional.of(there));
+                    draft.changed |= !kept.equals(Optional.of(actual));
                 }
                 drafts.add(draft);
             }

@@ -39,17 +39,17 @@ final class ClusterFollowerTest {
         nodes.add(one.url());
         follower = new ClusterFollower("prod/gm", () -> List.copyOf(nodes), http, new ClusterFollower.Listener() {
             @Override
-            public void changed(Collection<GroupKey> groups) {
+            public void onViewsChanged(Collection<GroupKey> groups) {
                 changed.addAll(groups);
             }
 
             @Override
-            public void departed(GroupKey group, long view, List<Departure> departures) {
+            public void onDeparted(GroupKey group, long view, List<Departure> departures) {
                 departed.add(group + " " + view + " " + departures);
             }
 
             @Override
-            public void connection(boolean connected) {
+            public void onConnectionChanged(boolean connected) {
                 connections.add(connected);
             }
         });

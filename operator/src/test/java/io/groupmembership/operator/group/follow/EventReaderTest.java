@@ -43,7 +43,7 @@ final class EventReaderTest {
         GroupKey orders = new GroupKey("shop", "orders");
         assertThat(events)
                 .containsExactly(
-                        new WatchEvent.Nothing(OptionalLong.of(3)),
+                        new WatchEvent.NoGroups(OptionalLong.of(3)),
                         new WatchEvent.Change(
                                 orders,
                                 1,
@@ -71,8 +71,8 @@ final class EventReaderTest {
         List<WatchEvent> events = read(CapturedEvents.GREETING + CapturedEvents.everything("snapshot"));
 
         assertThat(events).hasSize(2);
-        WatchEvent.Whole carts = (WatchEvent.Whole) events.getFirst();
-        WatchEvent.Whole orders = (WatchEvent.Whole) events.getLast();
+        WatchEvent.FullView carts = (WatchEvent.FullView) events.getFirst();
+        WatchEvent.FullView orders = (WatchEvent.FullView) events.getLast();
         assertThat(carts.id()).isEmpty();
         assertThat(orders.id()).hasValue(10);
         assertThat(orders.view()).isEqualTo(5);

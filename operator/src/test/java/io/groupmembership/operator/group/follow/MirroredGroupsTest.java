@@ -27,10 +27,10 @@ final class MirroredGroupsTest {
         return new MirroredMember("m" + incarnation, incarnation, Optional.empty());
     }
 
-    private static WatchEvent.Whole whole(GroupKey key, long view, OptionalLong id, long... incarnations) {
-        MemberTable members = new MemberTable();
+    private static WatchEvent.FullView whole(GroupKey key, long view, OptionalLong id, long... incarnations) {
+        PackedMemberList members = new PackedMemberList();
         Arrays.stream(incarnations).forEach(incarnation -> members.add(member(incarnation)));
-        return new WatchEvent.Whole(key, view, members, id);
+        return new WatchEvent.FullView(key, view, members, id);
     }
 
     private static WatchEvent.Change joined(GroupKey key, long view, long id, long... incarnations) {
@@ -69,7 +69,7 @@ final class MirroredGroupsTest {
 
     @Test
     void aClusterWithoutGroupsIsCompleteAtItsFirstId() {
-        given(new WatchEvent.Nothing(OptionalLong.of(3)));
+        given(new WatchEvent.NoGroups(OptionalLong.of(3)));
 
         assertThat(groups.isComplete()).isTrue();
         assertThat(groups.position()).hasValue(3);
@@ -139,7 +139,7 @@ final class MirroredGroupsTest {
 
     @Test
     void aGroupThatIsNewBeginsWithItsFirstJoin() {
-        given(new WatchEvent.Nothing(OptionalLong.of(3)), joined(A, 1, 4, 1));
+        given(new WatchEvent.NoGroups(OptionalLong.of(3)), joined(A, 1, 4, 1));
 
         assertThat(summary(A)).isEqualTo(new GroupSummary(1, 1, List.of("m1")));
     }
@@ -180,7 +180,7 @@ final class MirroredGroupsTest {
         given(whole(A, 5, NO_ID, 1, 3));
         assertThat(groups.position()).as("half of everything is no position").isEmpty();
 
-        groups.disconnected();
+        groups.onDisconnected();
         assertThat(summary(B).members()).isEqualTo(1);
         given(whole(A, 6, NO_ID, 3), whole(B, 2, OptionalLong.of(12), 2));
 
@@ -214,7 +214,7 @@ final class MirroredGroupsTest {
 
     @Test
     void moreThanTheBoundsIsAContradiction() {
-        given(new WatchEvent.Nothing(OptionalLong.of(1)));
+        given(new WatchEvent.NoGroups(OptionalLong.of(1)));
         long[] many = new long[101];
         Arrays.setAll(many, i -> i + 1);
 
@@ -238,7 +238,7 @@ final class MirroredGroupsTest {
                 for (WatchEvent event : stream.subList(0, end)) {
                     assertThat(mirror.apply(event)).as("seed " + seed).isInstanceOf(Effect.Changed.class);
                 }
-                mirror.disconnected();
+                mirror.onDisconnected();
                 from = mirror.position().isPresent() ? 0 : -1;
             }
             cluster.views.forEach((key, view) -> assertThat(mirror.summary(key, 1_000))

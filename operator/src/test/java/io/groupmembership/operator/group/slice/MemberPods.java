@@ -1,9 +1,9 @@
 package io.groupmembership.operator.group.slice;
 
 import io.groupmembership.operator.group.follow.MirroredMember;
-import io.groupmembership.operator.injection.WayIn;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.JoinMethod;
 import io.groupmembership.operator.pod.PodInfo;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ final class MemberPods {
                 "",
                 "",
                 Optional.empty(),
-                new WayIn.Sidecar("orders", true, true),
+                new JoinMethod.Sidecar("orders", true, true),
                 List.of("app"),
                 List.of(new ContainerInfo(
                         "app",
@@ -104,7 +104,7 @@ final class MemberPods {
                 pod.hostname(),
                 pod.subdomain(),
                 pod.cluster(),
-                pod.wayIn(),
+                pod.joinMethod(),
                 pod.memberContainers(),
                 pod.containers(),
                 Optional.empty(),
@@ -133,7 +133,7 @@ final class MemberPods {
                 hostname,
                 subdomain,
                 pod.cluster(),
-                pod.wayIn(),
+                pod.joinMethod(),
                 pod.memberContainers(),
                 pod.containers(),
                 Optional.empty(),

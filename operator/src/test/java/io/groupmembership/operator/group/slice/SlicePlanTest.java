@@ -36,19 +36,19 @@ final class SlicePlanTest {
         return SlicePlan.of(
                 service,
                 CLUSTER,
-                WantedEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid),
+                DesiredEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid),
                 List.copyOf(slices.values()));
     }
 
     /** Carries a plan out as the API server would. */
     private List<Change> settle() {
         List<Change> changes = plan().changes();
-        changes.forEach(this::carryOut);
+        changes.forEach(this::execute);
         assertThat(plan().changes()).as("done once, nothing is left to do").isEmpty();
         return changes;
     }
 
-    private void carryOut(Change change) {
+    private void execute(Change change) {
         switch (change) {
             case Change.Create(SliceInfo slice) -> {
                 assertThat(slices).doesNotContainKey(slice.name());
@@ -313,7 +313,7 @@ final class SlicePlanTest {
 
     private void checkEndpoints() {
         Map<SliceSet, Map<UUID, SliceEndpoint>> wanted = new HashMap<>();
-        WantedEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid)
+        DesiredEndpoints.of(service, ORDERS, pods.members(), Optional.empty(), pods::byUid)
                 .forEach((set, endpoints) -> wanted.put(set, new HashMap<>(endpoints)));
         Map<SliceSet, Map<UUID, SliceEndpoint>> found = new LinkedHashMap<>();
         Set<UUID> seen = new HashSet<>();

@@ -1,0 +1,113 @@
+package io.groupmembership.operator;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Elects the operator that does the work. An operator that loses the lead ends its process at once, because JOSDK would
+ * let its reconcilers continue after those of the next leader have started.
+ *
+ * <p>Fabric8 checks its deadline only between two attempts to renew the lease, and one attempt can wait for minutes. So
+ * this class also reads the lease, and ends the process shortly before it expires.
+ */
+final class OperatorLeaderElection {
+    private static final Logger LOG = LoggerFactory.getLogger(OperatorLeaderElection.class);
+    private static final String LEASE = "groupmembership-operator";
+    private static final Duration LEASE_DURATION = Duration.ofSeconds(15);
+
+    /** The rest of the lease allows for differences between the clocks of the operators. */
+    private static final Duration LEAD_AFTER_RENEWAL = LEASE_DURATION.minusSeconds(2);
+
+    private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
+    private final Runnable onLeadAcquired;
+    private final Runnable haltProcess;
+    private volatile boolean resigned;
+
+    /** By the wall clock, as the other operators judge the lease. */
+    private volatile Instant renewedAt = Instant.EPOCH;
+
+    /**
+     * @param onLeadAcquired called when this operator begins to lead
+     * @param haltProcess ends the process at once
+     */
+    OperatorLeaderElection(Runnable onLeadAcquired, Runnable haltProcess) {
+        this.onLeadAcquired = onLeadAcquired;
+        this.haltProcess = haltProcess;
+    }
+
+    /** @param instance unique among the operators */
+    LeaderElectionConfiguration election(KubernetesClient kubernetes, String namespace, String instance) {
+        Runnable lead = () -> {
+            renewedAt = Instant.now();
+            Resource<Lease> lease = kubernetes.leases().inNamespace(namespace).withName(LEASE);
+            runPeriodically("gm-lease-reader", READ_INTERVAL, () -> readRenewal(lease, instance));
+            runPeriodically("gm-lease-expiry", CHECK_INTERVAL, this::checkExpiry);
+            onLeadAcquired.run();
+        };
+        return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
+                .withLeaseNamespace(namespace)
+                .withLeaseDuration(LEASE_DURATION)
+                .withIdentity(instance)
+                .withLeaderCallbacks(new LeaderCallbacks(lead, this::onLeadLost, name -> LOG.info("{} leads", name)))
+                .build();
+    }
+
+    /** Call this when the process shuts down, so that losing the lead does not end it at once. */
+    void resign() {
+        resigned = true;
+    }
+
+    private void readRenewal(Resource<Lease> lease, String instance) {
+        try {
+            Optional.ofNullable(lease.get())
+                    .map(Lease::getSpec)
+                    .filter(spec -> instance.equals(spec.getHolderIdentity()))
+                    .map(LeaseSpec::getRenewTime)
+                    .ifPresent(time -> renewedAt = time.toInstant());
+        } catch (KubernetesClientException e) {
+            LOG.debug("can't read the lease: {}", e.getMessage());
+        }
+    }
+
+    private void checkExpiry() {
+        if (Instant.now().isAfter(renewedAt.plus(LEAD_AFTER_RENEWAL))) {
+            onLeadLost();
+        }
+    }
+
+    /** On a platform thread, so that busy virtual threads can't delay it. */
+    private void runPeriodically(String name, Duration interval, Runnable step) {
+        Thread.ofPlatform().name(name).daemon().start(() -> {
+            try {
+                while (!resigned) {
+                    step.run();
+                    Thread.sleep(interval);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private void onLeadLost() {
+        if (!resigned) {
+            resigned = true;
+            LOG.error("lost the lead: another operator leads, or the API server was unreachable for too long;"
+                    + " restarting");
+            haltProcess.run();
+        }
+    }
+}

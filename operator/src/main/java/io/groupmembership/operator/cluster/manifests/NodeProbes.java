@@ -1,0 +1,52 @@
+package io.groupmembership.operator.cluster.manifests;
+
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The kubelet's probes of a node. They go to its health port, where they don't wait behind clients. Images before 0.4.0
+ * have no such port, so an image whose tag does not tell is probed at the clients' port, unless the spec names a port.
+ *
+ * @param clientScheme of the clients' port
+ */
+record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
+    private static final String SETTING = "GM_HEALTH_PORT";
+    private static final String DEFAULT_PORT = "7760";
+
+    /** Only versions that exist: any other may be a user's own tag for an old image. */
+    private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.4\\.\\d+([-@][^/]*)?");
+
+    /** What the node needs besides the spec's own environment. */
+    List<EnvVar> settings() {
+        boolean isSet =
+                environment.stream().anyMatch(variable -> variable.getName().equals(SETTING));
+        return !isSet && WITH_HEALTH_PORT.matcher(image).matches()
+                ? List.of(new EnvVar(SETTING, DEFAULT_PORT, null))
+                : List.of();
+    }
+
+    Probe of(String path, int periodSeconds, int failures) {
+        Optional<Integer> port = Stream.concat(settings().stream(), environment.stream())
+                .filter(variable -> variable.getName().equals(SETTING))
+                .map(variable -> String.valueOf(variable.getValue()))
+                .filter(value -> value.matches("[1-9]\\d{0,4}"))
+                .map(Integer::valueOf)
+                .findFirst();
+        return new ProbeBuilder()
+                .withNewHttpGet()
+                .withPath(path)
+                .withPort(port.map(IntOrString::new).orElse(new IntOrString("http")))
+                .withScheme(port.isPresent() ? "HTTP" : clientScheme)
+                .endHttpGet()
+                .withPeriodSeconds(periodSeconds)
+                .withTimeoutSeconds(5)
+                .withFailureThreshold(failures)
+                .build();
+    }
+}

@@ -1,0 +1,145 @@
+package io.groupmembership.operator.cluster.plan;
+
+import io.groupmembership.protocol.api.RaftState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * What the operator knows about a cluster before it takes a step.
+ *
+ * @param desiredReplicas how many nodes the spec asks for
+ * @param deletesVolumes whether to delete the volumes of nodes that are removed by scaling down
+ * @param startsFromBackup whether a cluster that was never formed waits for a backup
+ * @param specApplied whether the objects of the cluster were made from the present spec
+ * @param wasFormed whether the status says that the nodes have formed a cluster
+ * @param recoverFrom the node that the user has chosen to recover from after losing a majority
+ * @param identity empty if the cluster was never formed
+ * @param hasHeartbeatSecret whether the Secret that protects heartbeats exists
+ * @param statefulSetReplicas empty if there is no StatefulSet
+ * @param pvcTemplateDiffers whether the StatefulSet creates volumes of another size or class than the spec requests; false
+ *     once the status says that the cluster was formed
+ * @param nodes the nodes with existing pods, by ordinal
+ * @param pvcs the ordinals of existing volumes, whether or not a pod uses them; excludes those that never had data
+ * @param perhapsUsed these ordinals, and those of deleted volumes that a pod may still use
+ * @param unbound the ordinals of claims that never had a volume, and are not waiting for one with data
+ * @param small the ordinals of volumes whose claims request less than the spec
+ * @param handMade the ordinals of claims that are not the operator's, and so are never deleted
+ */
+public record ClusterObservation(
+        ClusterNames names,
+        int desiredReplicas,
+        boolean deletesVolumes,
+        boolean startsFromBackup,
+        boolean specApplied,
+        boolean wasFormed,
+        Optional<String> recoverFrom,
+        Optional<ClusterIdentity> identity,
+        boolean hasHeartbeatSecret,
+        Optional<Integer> statefulSetReplicas,
+        boolean pvcTemplateDiffers,
+        List<NodeObservation> nodes,
+        Set<Integer> pvcs,
+        Set<Integer> perhapsUsed,
+        Set<Integer> unbound,
+        Set<Integer> small,
+        Set<Integer> handMade) {
+    public ClusterObservation {
+        nodes = nodes.stream()
+                .sorted(Comparator.comparingInt(NodeObservation::ordinal))
+                .toList();
+        pvcs = Set.copyOf(pvcs);
+        perhapsUsed = Set.copyOf(perhapsUsed);
+        unbound = Set.copyOf(unbound);
+        small = Set.copyOf(small);
+        handMade = Set.copyOf(handMade);
+    }
+
+    /** The same, if the user had chosen to recover from this node. */
+    public ClusterObservation recoveringFrom(String nodeId) {
+        return new ClusterObservation(
+                names,
+                desiredReplicas,
+                deletesVolumes,
+                startsFromBackup,
+                specApplied,
+                wasFormed,
+                Optional.of(nodeId),
+                identity,
+                hasHeartbeatSecret,
+                statefulSetReplicas,
+                pvcTemplateDiffers,
+                nodes,
+                pvcs,
+                perhapsUsed,
+                unbound,
+                small,
+                handMade);
+    }
+
+    /** The state of the leader; if two nodes claim to lead, that of the latest term. */
+    public Optional<RaftState> leader() {
+        return nodes.stream()
+                .flatMap(node -> node.state().stream())
+                .filter(state -> state.role().equals("leader"))
+                .max(Comparator.comparingLong(RaftState::term));
+    }
+
+    /** The configuration according to the leader, or else to the node with the longest log. */
+    public List<RaftState.Peer> configuration() {
+        return leader().or(() -> nodes.stream()
+                        .flatMap(node -> node.state().stream())
+                        .filter(state -> !state.peers().isEmpty())
+                        .max(Comparator.comparingLong(RaftState::lastLogTerm)
+                                .thenComparingLong(RaftState::lastLogIndex)))
+                .map(RaftState::peers)
+                .orElse(List.of());
+    }
+
+    Optional<NodeObservation> node(int ordinal) {
+        return nodes.stream().filter(node -> node.ordinal() == ordinal).findFirst();
+    }
+
+    public Optional<NodeObservation> node(String nodeId) {
+        return nodes.stream().filter(node -> node.nodeId().equals(nodeId)).findFirst();
+    }
+
+    public boolean isVoter(NodeObservation node) {
+        return configuration().stream().anyMatch(peer -> node.isPeer(peer.peerId()));
+    }
+
+    public int readyVoters() {
+        return (int)
+                nodes.stream().filter(node -> node.ready() && isVoter(node)).count();
+    }
+
+    /** How many peers of the configuration are active. */
+    long activeVoters() {
+        return nodes.stream().filter(node -> isVoter(node) && node.isActive()).count();
+    }
+
+    public boolean hasMajority() {
+        int peers = configuration().size();
+        return peers > 0 && activeVoters() >= peers / 2 + 1;
+    }
+
+    /** The ordinals in the configuration, in order. */
+    public TreeSet<Integer> votingOrdinals() {
+        return configuration().stream()
+                .map(peer -> ClusterNames.ordinal(ClusterNames.nodeId(peer.peerId())))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Peers whose volumes are lost, and whose nodes are back as new peers. */
+    List<RaftState.Peer> wipedPeers() {
+        return configuration().stream()
+                .filter(peer -> node(ClusterNames.nodeId(peer.peerId()))
+                        .flatMap(NodeObservation::state)
+                        .filter(state -> !state.peerId().equals(peer.peerId()))
+                        .isPresent())
+                .toList();
+    }
+}

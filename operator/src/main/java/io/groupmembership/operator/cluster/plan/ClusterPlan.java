@@ -1,0 +1,561 @@
+package io.groupmembership.operator.cluster.plan;
+
+import io.groupmembership.operator.cluster.plan.ClusterStep.Configure;
+import io.groupmembership.operator.cluster.plan.ClusterStep.DeleteVolume;
+import io.groupmembership.operator.cluster.plan.ClusterStep.Done;
+import io.groupmembership.operator.cluster.plan.ClusterStep.DrawHeartbeatSecret;
+import io.groupmembership.operator.cluster.plan.ClusterStep.DropClaim;
+import io.groupmembership.operator.cluster.plan.ClusterStep.DropStatefulSet;
+import io.groupmembership.operator.cluster.plan.ClusterStep.ForgetRecovery;
+import io.groupmembership.operator.cluster.plan.ClusterStep.Form;
+import io.groupmembership.operator.cluster.plan.ClusterStep.GrowVolume;
+import io.groupmembership.operator.cluster.plan.ClusterStep.LowerReplicas;
+import io.groupmembership.operator.cluster.plan.ClusterStep.MoveLeadership;
+import io.groupmembership.operator.cluster.plan.ClusterStep.RaiseReplicas;
+import io.groupmembership.operator.cluster.plan.ClusterStep.RecordIdentity;
+import io.groupmembership.operator.cluster.plan.ClusterStep.Refuse;
+import io.groupmembership.operator.cluster.plan.ClusterStep.RestartPod;
+import io.groupmembership.operator.cluster.plan.ClusterStep.Wait;
+import io.groupmembership.protocol.api.RaftState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides the next step for a cluster only from what it observes, so a restarted operator simply continues.
+ *
+ * <p>Let C be the Raft configuration, read through the leader, and S the replicas of the StatefulSet. In this order:
+ *
+ * <ol>
+ *   <li>There is no heartbeat Secret: create one, before any node runs without it.
+ *   <li>The cluster was never formed, and the StatefulSet creates other volumes than the spec requests: delete it.
+ *   <li>There is no StatefulSet, or somebody scaled it to zero: create it, with a pod for every node that may vote.
+ *       First delete our claims that never had a volume, because they may request one that can't exist.
+ *   <li>A pod's container does not run, and its template is outdated: recreate the pod.
+ *   <li>The cluster was never formed: record the volume of node 0 as its founder, once. Volumes that already belong to
+ *       a cluster are not taken over. If the spec asks for a backup, first wait until node 0 has received one.
+ *   <li>A recovery is recorded, but the chosen node does not know yet: tell it to continue alone.
+ *   <li>Tell nodes with empty volumes which cluster they belong to: the founder founds it, the others wait to be
+ *       admitted. If the cluster was formed and every volume is empty, its data is lost: report that, and never found
+ *       the cluster again.
+ *   <li>A volume of another cluster or recovery epoch: refuse.
+ *   <li>C has no active majority: wait. Or, if the user has chosen a node to recover from and every other peer of C is
+ *       known to be gone, record that the cluster continues from it. Withdraw the request if it is no longer needed.
+ *   <li>C is being changed: wait.
+ *   <li>C has the size of the spec, but a node serves nobody because it was formed for a larger one: tell it.
+ *   <li>A peer of C has lost its volume, and its node is back as a new peer: remove the old peer.
+ *   <li>The leader can't send large snapshots, and its pod is outdated: move leadership to a node that can. If there is
+ *       none yet and C is to grow, restart a follower first, unless the majority needs it.
+ *   <li>S is too small: increase it, unless we have an old volume at one of the new ordinals.
+ *   <li>Nodes wait to be admitted: admit the first of them. If C has three or five nodes, wait until two can be
+ *       admitted, so that C does not stay at an even size.
+ *   <li>C is too large: move leadership away from the nodes that must go, and remove the one with the highest ordinal.
+ *   <li>S is too large: decrease it, and then delete the unused volumes, if requested.
+ *   <li>Pods have an outdated template: restart the followers one by one, and the leader last.
+ *   <li>A volume is smaller than the spec requests: enlarge it.
+ *   <li>The objects were not made from the present spec yet, so pods may be outdated without showing it: wait.
+ * </ol>
+ *
+ * <p>C changes by one peer at a time, so that the majorities before and after share a node. The nodes enforce this too,
+ * but older ones do not.
+ *
+ * <p>If members have three seats, a node is removed or restarted only once the seats of the previous one have settled.
+ *
+ * <p>The invariant: no step leaves C without a majority of active peers, or restarts a node that the majority needs.
+ * The nodes check this again, and refuse unsafe changes from any caller.
+ *
+ * <p>This class is longer than most, because safety depends on the order of the rules, which should be read in one
+ * place.
+ */
+public final class ClusterPlan {
+    public static final String DATA_LOST = "DataLost";
+    public static final String MAJORITY_LOST = "MajorityLost";
+    public static final String QUORUM_LOST = "QuorumLost";
+    public static final String APPLYING = "Applying";
+
+    private final ClusterObservation observed;
+    private final RecoveryPlan recovery;
+
+    private ClusterPlan(ClusterObservation observed) {
+        this.observed = observed;
+        this.recovery = new RecoveryPlan(observed);
+    }
+
+    public static ClusterStep next(ClusterObservation observed) {
+        ClusterPlan plan = new ClusterPlan(observed);
+        return Stream.<Rule>of(
+                        plan::createHeartbeatSecret,
+                        plan::replacePvcTemplate,
+                        plan::createStatefulSet,
+                        plan::recreateStuckPod,
+                        plan::recordIdentity,
+                        plan.recovery::resumeRecorded,
+                        plan::refuseIfDataLost,
+                        plan::formEmptyNode,
+                        plan::refuseForeignVolume,
+                        plan::awaitMajorityOrRecover,
+                        plan::withdrawRecoveryRequest,
+                        plan::awaitConfigurationChange,
+                        plan::correctAwaitedPeers,
+                        plan::removeWipedPeer,
+                        plan::replaceLegacyLeader,
+                        plan::raiseReplicas,
+                        plan::addPeer,
+                        plan::removePeer,
+                        plan::lowerReplicas,
+                        plan::deleteUnusedVolume,
+                        plan::restartOutdatedPod,
+                        plan::growVolume,
+                        plan::awaitSpecApplied)
+                .flatMap(rule -> rule.apply().stream())
+                .findFirst()
+                .orElse(new Done());
+    }
+
+    /** Empty if the rule does not apply. */
+    private interface Rule {
+        Optional<ClusterStep> apply();
+    }
+
+    private Optional<ClusterStep> createHeartbeatSecret() {
+        return observed.hasHeartbeatSecret() ? Optional.empty() : Optional.of(new DrawHeartbeatSecret());
+    }
+
+    private Optional<ClusterStep> replacePvcTemplate() {
+        boolean formed =
+                observed.identity().isPresent() || observed.nodes().stream().anyMatch(NodeObservation::isFormed);
+        return observed.pvcTemplateDiffers() && !formed ? Optional.of(new DropStatefulSet()) : Optional.empty();
+    }
+
+    private Optional<ClusterStep> createStatefulSet() {
+        if (observed.statefulSetReplicas().orElse(0) > 0) {
+            return Optional.empty();
+        }
+        Optional<Integer> unbound =
+                observed.unbound().stream().filter(this::mayDeletePvc).min(Integer::compare);
+        if (observed.statefulSetReplicas().isEmpty() && unbound.isPresent()) {
+            return Optional.of(new DropClaim(unbound.get()));
+        }
+        int volumes = observed.identity().isPresent()
+                ? observed.pvcs().stream()
+                        .mapToInt(ordinal -> ordinal + 1)
+                        .max()
+                        .orElse(0)
+                : 0;
+        return Optional.of(new RaiseReplicas(Math.max(observed.desiredReplicas(), volumes)));
+    }
+
+    private Optional<ClusterStep> recordIdentity() {
+        if (observed.identity().isPresent()) {
+            return Optional.empty();
+        }
+        Optional<NodeObservation> formed =
+                observed.nodes().stream().filter(NodeObservation::isFormed).findFirst();
+        if (formed.isPresent()) {
+            String clusterId = formed.get().state().map(RaftState::clusterId).orElse("");
+            return Optional.of(new Refuse(
+                    "FoundVolumes",
+                    "the volume of " + formed.get().nodeId() + " belongs to cluster " + clusterId
+                            + ", but its identity Secret is missing: restore the Secret, or delete the volumes"));
+        }
+        Optional<NodeObservation> first = observed.node(0).filter(NodeObservation::isUnformed);
+        return Optional.of(first.flatMap(NodeObservation::state)
+                .map(this::recordFounder)
+                .orElseGet(() -> new Wait(
+                        "NodesStarting", waitingFor(List.of(observed.names().nodeId(0))))));
+    }
+
+    /** An unformed node has a recovery epoch only if it has received a backup. */
+    private ClusterStep recordFounder(RaftState first) {
+        return observed.startsFromBackup() && first.recoveryEpoch() == 0
+                ? new Wait(
+                        "WaitingForBackup",
+                        "waiting for a backup: gm restore FILE --kubernetes "
+                                + observed.names().namespace() + "/"
+                                + observed.names().name())
+                : new RecordIdentity(first.peerId(), first.recoveryEpoch());
+    }
+
+    private Optional<ClusterStep> refuseIfDataLost() {
+        boolean allAnswer = IntStream.range(0, replicas())
+                .allMatch(ordinal ->
+                        observed.node(ordinal).flatMap(NodeObservation::state).isPresent());
+        boolean allEmpty = observed.nodes().stream().noneMatch(NodeObservation::isFormed);
+        boolean founderLost = observed.nodes().stream()
+                .noneMatch(node -> node.isPeer(identity().founder()));
+        if (allAnswer && allEmpty && founderLost) {
+            return Optional.of(new Refuse(
+                    DATA_LOST,
+                    "all volumes of the cluster are empty: restore a volume, or delete the Secret "
+                            + observed.names().identitySecret(0)
+                            + (identity().recoveryEpoch() > 0 ? ", and those that add a number to this name," : "")
+                            + " to start again without the old groups"));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<ClusterStep> formEmptyNode() {
+        for (NodeObservation node : observed.nodes()) {
+            if (!node.isUnformed() || node.terminating()) {
+                continue;
+            }
+            boolean founder = node.isPeer(identity().founder());
+            // others wait for a majority that can admit them: until then, the recovery epoch may still change
+            if (founder || (observed.hasMajority() && observed.leader().isPresent())) {
+                return Optional.of(new Form(node.nodeId(), node.peerId(), founder, minimumPeers()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * While a cluster is being formed, its nodes serve no clients until all of them have joined; later nodes serve at
+     * once.
+     */
+    private int minimumPeers() {
+        int peers = observed.configuration().size();
+        return peers < observed.desiredReplicas() ? observed.desiredReplicas() : 1;
+    }
+
+    private Optional<ClusterStep> refuseForeignVolume() {
+        return observed.nodes().stream()
+                .filter(NodeObservation::isFormed)
+                .filter(node -> !isOurs(node))
+                .findFirst()
+                .map(this::refuseVolume);
+    }
+
+    private ClusterStep refuseVolume(NodeObservation node) {
+        RaftState state = node.state().orElseThrow();
+        if (state.clusterId().equals(identity().clusterId())
+                && state.recoveryEpoch() > identity().recoveryEpoch()) {
+            return new Refuse(
+                    "SecretMissing",
+                    "the volume of " + node.nodeId() + " is at recovery epoch " + state.recoveryEpoch()
+                            + ", but the Secret for that epoch is missing: restore "
+                            + observed.names().identitySecret(state.recoveryEpoch()));
+        }
+        return new Refuse(
+                "StaleVolume",
+                "the volume of " + node.nodeId() + " belongs to cluster " + state.clusterId() + ", recovery epoch "
+                        + state.recoveryEpoch() + ", but this cluster is "
+                        + identity().clusterId() + ", recovery epoch "
+                        + identity().recoveryEpoch() + ": delete its claim data-" + node.nodeId() + " and its pod");
+    }
+
+    private boolean isOurs(NodeObservation node) {
+        return node.state()
+                .map(state -> state.clusterId().equals(identity().clusterId())
+                        && state.recoveryEpoch() == identity().recoveryEpoch())
+                .orElse(false);
+    }
+
+    private Optional<ClusterStep> recreateStuckPod() {
+        return observed.nodes().stream()
+                .filter(node -> node.stuckReason().isPresent() && node.outdated() && !node.terminating())
+                .findFirst()
+                .map(node -> new RestartPod(node.nodeId(), node.stuckReason().orElse("")));
+    }
+
+    private Optional<ClusterStep> awaitMajorityOrRecover() {
+        if (observed.hasMajority() && observed.leader().isPresent()) {
+            return Optional.empty();
+        }
+        int peers = observed.configuration().size();
+        if (peers == 0) {
+            return Optional.of(new Wait("NodesStarting", "no node has reported its configuration yet"));
+        }
+        if (observed.recoverFrom().isPresent() && peers > 1) {
+            return Optional.of(recovery.planRequested(observed.recoverFrom().get()));
+        }
+        List<String> gone = observed.configuration().stream()
+                .filter(recovery::isGone)
+                .map(peer -> ClusterNames.nodeId(peer.peerId()))
+                .toList();
+        if (peers - gone.size() < peers / 2 + 1) {
+            return Optional.of(new Refuse(
+                    MAJORITY_LOST,
+                    "the volumes of " + String.join(", ", gone) + " are lost, which is the majority of " + peers
+                            + ": restore them, or recover from a remaining node: gm recover --kubernetes "
+                            + observed.names().namespace() + "/"
+                            + observed.names().name()
+                            + " (docs/recovery.md, Forced recovery)"));
+        }
+        List<String> missing = observed.configuration().stream()
+                .filter(peer ->
+                        observed.nodes().stream().noneMatch(node -> node.isPeer(peer.peerId()) && node.isActive()))
+                .map(peer -> ClusterNames.nodeId(peer.peerId()))
+                .toList();
+        // a cluster that starts has lost nothing
+        return Optional.of(new Wait(
+                observed.wasFormed() ? QUORUM_LOST : "NodesStarting",
+                observed.activeVoters() + " of " + peers + " nodes are active, but " + (peers / 2 + 1)
+                        + " are needed; missing: " + String.join(", ", missing)));
+    }
+
+    private Optional<ClusterStep> withdrawRecoveryRequest() {
+        return observed.recoverFrom().map(_ -> new ForgetRecovery());
+    }
+
+    private Optional<ClusterStep> awaitConfigurationChange() {
+        return leaderState().oldPeers().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Wait("ConfigurationChanging", "the Raft configuration is being changed"));
+    }
+
+    private Optional<ClusterStep> correctAwaitedPeers() {
+        return observed.nodes().stream()
+                .filter(node -> observed.configuration().size() >= observed.desiredReplicas()
+                        && observed.isVoter(node)
+                        && node.isActive())
+                .filter(node -> node.state()
+                        .filter(state -> state.peers().equals(observed.configuration()))
+                        .map(RaftState::awaitedPeers)
+                        .filter(awaited -> awaited > observed.configuration().size())
+                        .isPresent())
+                .findFirst()
+                .map(node -> new Form(
+                        node.nodeId(), node.peerId(), node.isPeer(identity().founder()), observed.desiredReplicas()));
+    }
+
+    private Optional<ClusterStep> removeWipedPeer() {
+        for (RaftState.Peer peer : observed.wipedPeers()) {
+            Optional<NodeObservation> successor = observed.node(ClusterNames.nodeId(peer.peerId()))
+                    .filter(node -> node.isFormed() && !node.terminating());
+            if (successor.isPresent()) {
+                List<RaftState.Peer> rest = observed.configuration().stream()
+                        .filter(other -> !other.equals(peer))
+                        .toList();
+                return Optional.of(configure(
+                        "remove the old peer of "
+                                + successor.get().nodeId()
+                                + ", which has lost its volume and is back as a new peer",
+                        rest));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Such a leader may run out of heap if a node that is admitted or restarted needs its snapshot. */
+    private Optional<ClusterStep> replaceLegacyLeader() {
+        String leader = leaderState().nodeId();
+        if (observed.node(leader)
+                .filter(node -> node.outdated() && !node.sendsLargeSnapshots())
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        return observed.nodes().stream()
+                .filter(node -> node.sendsLargeSnapshots()
+                        && node.ordinal() < observed.desiredReplicas()
+                        && observed.isVoter(node))
+                .filter(node -> node.ready() && node.isActive() && !node.terminating())
+                .filter(node -> !leaderState().silentPeers().contains(node.peerId()))
+                .findFirst()
+                .<ClusterStep>map(node -> new MoveLeadership(leader, node.nodeId()))
+                .or(() -> observed.configuration().size() > 2
+                                && observed.desiredReplicas()
+                                        > observed.configuration().size()
+                        ? restartOutdatedPod()
+                        : Optional.empty());
+    }
+
+    private Optional<ClusterStep> raiseReplicas() {
+        if (observed.desiredReplicas() <= replicas()) {
+            return Optional.empty();
+        }
+        Optional<Integer> leftOver = observed.pvcs().stream()
+                .filter(ordinal -> ordinal >= replicas() && ordinal < observed.desiredReplicas())
+                // a hand-made claim may be new; if it is not, that shows before its node is admitted
+                .filter(ordinal -> !observed.votingOrdinals().contains(ordinal) && mayDeletePvc(ordinal))
+                .min(Integer::compare);
+        return Optional.of(leftOver.<ClusterStep>map(ordinal -> new Refuse(
+                        "StaleVolume",
+                        "the old claim data-" + observed.names().nodeId(ordinal)
+                                + " still exists from before the cluster was scaled down:"
+                                + " delete it, and the node will start with an empty volume"))
+                .orElseGet(() -> new RaiseReplicas(observed.desiredReplicas())));
+    }
+
+    private Optional<ClusterStep> addPeer() {
+        List<RaftState.Peer> now = observed.configuration();
+        TreeSet<Integer> voting = observed.votingOrdinals();
+        int missing = (int) IntStream.range(0, observed.desiredReplicas())
+                .filter(ordinal -> !voting.contains(ordinal))
+                .count();
+        if (missing == 0) {
+            return Optional.empty();
+        }
+        // don't stay at an even number of nodes: it tolerates no more failures than one node fewer
+        int awaited = Math.min(missing, now.size() < 3 || now.size() % 2 == 0 ? 1 : 2);
+        List<NodeObservation> waiting = observed.nodes().stream()
+                .filter(node -> node.ordinal() < observed.desiredReplicas() && !voting.contains(node.ordinal()))
+                .filter(node -> node.isFormed() && !node.terminating())
+                .limit(awaited)
+                .toList();
+        if (waiting.size() < awaited) {
+            return Optional.of(new Wait(
+                    "NodesStarting",
+                    waitingFor(IntStream.range(0, observed.desiredReplicas())
+                            .filter(ordinal -> !voting.contains(ordinal))
+                            .filter(ordinal -> observed.node(ordinal)
+                                    .filter(NodeObservation::isFormed)
+                                    .isEmpty())
+                            .mapToObj(ordinal -> observed.names().nodeId(ordinal))
+                            .toList())));
+        }
+        NodeObservation next = waiting.getFirst();
+        if (observed.handMade().contains(next.ordinal())
+                && !next.state().orElseThrow().peers().isEmpty()) {
+            return Optional.of(new Refuse(
+                    "StaleVolume",
+                    "your claim data-" + next.nodeId() + " already has a Raft log: replace it by an empty one,"
+                            + " and delete the pod"));
+        }
+        List<RaftState.Peer> peers = new ArrayList<>(now);
+        peers.add(observed.names().peer(next.peerId()));
+        return Optional.of(configure("admit " + next.nodeId(), peers));
+    }
+
+    private Optional<ClusterStep> removePeer() {
+        int highest = observed.votingOrdinals().last();
+        if (highest < observed.desiredReplicas()) {
+            return Optional.empty();
+        }
+        String leader = leaderState().nodeId();
+        if (ClusterNames.ordinal(leader) >= observed.desiredReplicas()) {
+            return Optional.of(observed.nodes().stream()
+                    .filter(node ->
+                            node.ordinal() < observed.desiredReplicas() && observed.isVoter(node) && node.isActive())
+                    .findFirst()
+                    .<ClusterStep>map(node -> new MoveLeadership(leader, node.nodeId()))
+                    .orElseGet(() -> new Wait("NoSuccessor", "none of the remaining nodes can lead yet")));
+        }
+        List<RaftState.Peer> rest = observed.configuration().stream()
+                .filter(peer -> ClusterNames.ordinal(ClusterNames.nodeId(peer.peerId())) != highest)
+                .toList();
+        long able = observed.nodes().stream()
+                .filter(node -> node.ordinal() != highest && observed.isVoter(node) && node.isActive())
+                // a drain may have evicted it
+                .filter(node -> !node.terminating())
+                .count();
+        if (able < rest.size() / 2 + 1) {
+            return Optional.of(new Refuse(
+                    "UnsafeScaleDown",
+                    "without " + observed.names().nodeId(highest) + " only " + able + " of " + rest.size()
+                            + " nodes would be active: bring the others back first"));
+        }
+        String leaving = observed.names().nodeId(highest);
+        return awaitSeats(leaving).or(() -> Optional.of(configure("remove " + leaving, rest)));
+    }
+
+    private Optional<ClusterStep> awaitSeats(String leaving) {
+        List<String> others = leaderState().mustSettleBefore(leaving);
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Wait("SeatsMoving", "waiting for the seats of " + String.join(", ", others)));
+    }
+
+    private Optional<ClusterStep> lowerReplicas() {
+        return replicas() > observed.desiredReplicas()
+                ? Optional.of(new LowerReplicas(observed.desiredReplicas()))
+                : Optional.empty();
+    }
+
+    private Optional<ClusterStep> deleteUnusedVolume() {
+        return observed.pvcs().stream()
+                .filter(ordinal -> observed.deletesVolumes()
+                        && ordinal >= replicas()
+                        && observed.node(ordinal).isEmpty())
+                .filter(this::mayDeletePvc)
+                .max(Integer::compare)
+                .map(DeleteVolume::new);
+    }
+
+    private boolean mayDeletePvc(int ordinal) {
+        return !observed.handMade().contains(ordinal);
+    }
+
+    /** Comes last, because Kubernetes refuses this if the storage class can't expand volumes. */
+    private Optional<ClusterStep> growVolume() {
+        return observed.small().stream()
+                .filter(ordinal -> ordinal < replicas())
+                .min(Integer::compare)
+                .map(GrowVolume::new);
+    }
+
+    private Optional<ClusterStep> awaitSpecApplied() {
+        return observed.specApplied() ? Optional.empty() : Optional.of(new Wait(APPLYING, "apply the changed spec"));
+    }
+
+    private Optional<ClusterStep> restartOutdatedPod() {
+        List<NodeObservation> outdated =
+                observed.nodes().stream().filter(NodeObservation::outdated).toList();
+        if (outdated.isEmpty()) {
+            return Optional.empty();
+        }
+        String leader = leaderState().nodeId();
+        NodeObservation next = outdated.stream()
+                .filter(node -> !node.ready())
+                .findFirst()
+                .or(() -> outdated.stream()
+                        .filter(node -> !node.nodeId().equals(leader))
+                        .findFirst())
+                .orElse(outdated.getFirst());
+        // ready is not enough: a new leader may not have reached a recreated node yet
+        List<String> absent = observed.configuration().stream()
+                .filter(peer -> !ClusterNames.nodeId(peer.peerId()).equals(next.nodeId()))
+                .filter(peer -> leaderState().silentPeers().contains(peer.peerId())
+                        || observed.nodes().stream()
+                                .noneMatch(node -> node.isPeer(peer.peerId())
+                                        && node.ready()
+                                        && node.isActive()
+                                        && !node.terminating()))
+                .map(peer -> ClusterNames.nodeId(peer.peerId()))
+                .toList();
+        if (!absent.isEmpty()) {
+            return Optional.of(new Wait("NodesStarting", waitingFor(absent)));
+        }
+        if (next.terminating()) {
+            return Optional.of(new Wait("NodesStarting", waitingFor(List.of(next.nodeId()))));
+        }
+        if (next.nodeId().equals(leader) && observed.configuration().size() > 1) {
+            String to = observed.nodes().stream()
+                    .filter(node -> !node.nodeId().equals(leader) && observed.isVoter(node))
+                    .findFirst()
+                    .orElseThrow()
+                    .nodeId();
+            return Optional.of(new MoveLeadership(leader, to));
+        }
+        return awaitSeats(next.nodeId())
+                .or(() -> Optional.of(new RestartPod(next.nodeId(), "its template is outdated")));
+    }
+
+    private Configure configure(String what, List<RaftState.Peer> peers) {
+        return new Configure(
+                what,
+                observed.configuration().stream()
+                        .map(RaftState.Peer::peerId)
+                        .sorted()
+                        .toList(),
+                List.copyOf(peers));
+    }
+
+    private ClusterIdentity identity() {
+        return observed.identity().orElseThrow();
+    }
+
+    private RaftState leaderState() {
+        return observed.leader().orElseThrow();
+    }
+
+    private int replicas() {
+        return observed.statefulSetReplicas().orElseThrow();
+    }
+
+    private static String waitingFor(List<String> nodeIds) {
+        return "waiting for " + String.join(", ", nodeIds);
+    }
+}

@@ -1,0 +1,66 @@
+package io.groupmembership.operator.cluster.plan;
+
+import io.groupmembership.protocol.api.RaftState;
+import java.util.List;
+
+/** The operator's next step for a cluster, or why it takes none. */
+public sealed interface ClusterStep {
+    /** Creates the Secret that protects heartbeats. */
+    record DrawHeartbeatSecret() implements ClusterStep {}
+
+    /** Creates the StatefulSet, or increases its replicas. */
+    record RaiseReplicas(int replicas) implements ClusterStep {}
+
+    /** Deletes a claim that never had a volume, so that a new one is created from the current spec. */
+    record DropClaim(int ordinal) implements ClusterStep {}
+
+    /** Deletes the StatefulSet of a cluster that was never formed, because its claims can't be changed. */
+    record DropStatefulSet() implements ClusterStep {}
+
+    /**
+     * Permanently records the volume on which the cluster starts.
+     *
+     * @param recoveryEpoch 0, unless the cluster begins from a backup on that volume
+     */
+    record RecordIdentity(String founder, long recoveryEpoch) implements ClusterStep {}
+
+    /**
+     * Tells a node which cluster it belongs to, and how large that is.
+     *
+     * @param minimumPeers how many peers the cluster must have had before this node serves clients
+     */
+    record Form(String nodeId, String peerId, boolean founder, int minimumPeers) implements ClusterStep {}
+
+    /** Permanently records the volume from which a cluster continues after losing its majority. */
+    record RecordRecovery(String survivor, long recoveryEpoch) implements ClusterStep {}
+
+    /** Tells the chosen node to continue alone. */
+    record Recover(String nodeId, String peerId, long recoveryEpoch) implements ClusterStep {}
+
+    /** Withdraws the user's request to recover, because it is done or not needed. */
+    record ForgetRecovery() implements ClusterStep {}
+
+    /** Adds or removes one peer of the Raft configuration, if the configuration is as expected. */
+    record Configure(String description, List<String> expected, List<RaftState.Peer> peers) implements ClusterStep {}
+
+    record MoveLeadership(String from, String to) implements ClusterStep {}
+
+    record LowerReplicas(int replicas) implements ClusterStep {}
+
+    record DeleteVolume(int ordinal) implements ClusterStep {}
+
+    /** Requests a larger volume for a node, which keeps its data and needs no restart. */
+    record GrowVolume(int ordinal) implements ClusterStep {}
+
+    /** Evicts a pod, so that it is recreated from the current template. */
+    record RestartPod(String nodeId, String reason) implements ClusterStep {}
+
+    /** Something must happen first, and will happen by itself. */
+    record Wait(String reason, String message) implements ClusterStep {}
+
+    /** The requested change is unsafe, and the user must decide. */
+    record Refuse(String reason, String message) implements ClusterStep {}
+
+    /** The cluster is as the spec requests. */
+    record Done() implements ClusterStep {}
+}

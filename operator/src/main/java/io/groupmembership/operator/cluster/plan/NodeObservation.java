@@ -1,0 +1,66 @@
+package io.groupmembership.operator.cluster.plan;
+
+import io.groupmembership.operator.cluster.manifests.OutdatedPodDetector;
+import io.groupmembership.protocol.api.RaftState;
+import java.util.Optional;
+
+/**
+ * A pod of the StatefulSet, and the state that its node reports.
+ *
+ * @param ordinal from 0
+ * @param nodeId the pod's name
+ * @param ready whether the pod is ready
+ * @param terminating whether the pod was deleted but still exists
+ * @param outdated whether the pod must be recreated to match the StatefulSet's template: see {@link OutdatedPodDetector}
+ * @param stuckReason why the container does not run, as Kubernetes reports it (Unschedulable, ImagePullBackOff); empty if it
+ *     runs
+ * @param state empty if the node did not answer
+ * @param machine the machine that the pod was scheduled to
+ */
+public record NodeObservation(
+        int ordinal,
+        String nodeId,
+        boolean ready,
+        boolean terminating,
+        boolean outdated,
+        Optional<String> stuckReason,
+        Optional<RaftState> state,
+        Optional<String> machine) {
+    static final String UNFORMED = "unformed";
+    public static final String UNSCHEDULABLE = "Unschedulable";
+
+    /** No machine can run the pod. */
+    public boolean isUnschedulable() {
+        return stuckReason.equals(Optional.of(UNSCHEDULABLE));
+    }
+
+    /** The node answered, and its volume does not belong to a cluster yet. */
+    boolean isUnformed() {
+        return state.map(raft -> raft.role().equals(UNFORMED)).orElse(false);
+    }
+
+    boolean isFormed() {
+        return state.isPresent() && !isUnformed();
+    }
+
+    boolean isPeer(String peerId) {
+        return state.map(raft -> raft.peerId().equals(peerId)).orElse(false);
+    }
+
+    /** Nodes of fcad2efe and older can't send a snapshot above 16 MiB, and report no limits. */
+    boolean sendsLargeSnapshots() {
+        return state.map(RaftState::limits).isPresent();
+    }
+
+    /** Fails if the node did not answer. */
+    String peerId() {
+        return state.map(RaftState::peerId).orElseThrow();
+    }
+
+    /** Whether the node is active: it leads or follows a leader. */
+    boolean isActive() {
+        return state.map(raft -> raft.leader() != null
+                        && (raft.role().equals("leader") || raft.role().equals("follower")))
+                .orElse(false);
+    }
+}

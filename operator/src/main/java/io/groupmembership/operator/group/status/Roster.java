@@ -1,0 +1,137 @@
+package io.groupmembership.operator.group.status;
+
+import io.groupmembership.crds.CurrentGroup;
+import io.groupmembership.crds.CurrentGroup.MemberStatus;
+import io.groupmembership.crds.CurrentGroup.PodOut;
+import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.pod.NonMemberReason;
+import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.protocol.api.MemberState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's members beside its labelled pods, with lists of a bounded size.
+ *
+ * @param listed the leader, the members in trouble, and then the others
+ * @param states how many members are in each state
+ * @param ownedShards by these members; empty if that is unknown
+ * @param pods how many labelled pods should be members
+ * @param podsOut how many of these are not
+ * @param out the oldest of those
+ */
+record Roster(
+        List<MemberStatus> listed,
+        Map<MemberState, Integer> states,
+        Optional<Integer> ownedShards,
+        int pods,
+        int podsOut,
+        List<PodOut> out) {
+    static final Roster EMPTY = new Roster(List.of(), Map.of(), Optional.empty(), 0, 0, List.of());
+
+    /** Takes the members one by one in join order, so that a large group is not copied. */
+    static final class Builder {
+        private final Map<UUID, PodInfo> unmatched = new HashMap<>();
+        private final int pods;
+        private final Optional<MirroredMember> leader;
+        private final boolean leaderIsUnavailable;
+        private final Set<Long> silent;
+        private final Optional<Map<Long, Integer>> shards;
+        private final Map<MemberState, Integer> states = new EnumMap<>(MemberState.class);
+        private final List<MemberStatus> listed = new ArrayList<>();
+        private final List<MemberStatus> inTrouble = new ArrayList<>();
+        private final List<MemberStatus> others = new ArrayList<>();
+        private int ownedShards;
+
+        /**
+         * @param silent the incarnations that are missing heartbeats
+         * @param shards how many each incarnation owns; empty if that is unknown, or the group has none
+         */
+        Builder(
+                List<PodInfo> labelled,
+                Optional<MirroredMember> leader,
+                boolean leaderIsUnavailable,
+                Set<Long> silent,
+                Optional<Map<Long, Integer>> shards) {
+            labelled.forEach(pod -> unmatched.put(pod.uid(), pod));
+            this.pods = (int) labelled.stream().filter(PodInfo::shouldBeMember).count();
+            this.leader = leader;
+            this.leaderIsUnavailable = leaderIsUnavailable;
+            this.silent = silent;
+            this.shards = shards;
+        }
+
+        void add(MirroredMember member) {
+            PodInfo pod = member.podUid().map(unmatched::remove).orElse(null);
+            boolean leads = leader.isPresent() && leader.get().incarnation() == member.incarnation();
+            MemberState state = silent.contains(member.incarnation()) ? MemberState.SILENT : state(member, pod, leads);
+            if (state == MemberState.LEADING && leaderIsUnavailable) {
+                state = MemberState.UNAVAILABLE;
+            }
+            states.merge(state, 1, Integer::sum);
+            Optional<Integer> owned = shards.map(all -> all.getOrDefault(member.incarnation(), 0));
+            ownedShards += owned.orElse(0);
+            List<MemberStatus> list = leads ? listed : state.isTrouble() ? inTrouble : others;
+            if (list.size() < CurrentGroup.MAX_LISTED) {
+                list.add(new MemberStatus(
+                        member.memberId(),
+                        state.words(),
+                        pod == null ? null : orNull(pod.nodeName()),
+                        pod == null || pod.ips().isEmpty()
+                                ? orNull(member.address())
+                                : pod.ips().getFirst(),
+                        pod == null ? null : pod.createdAt(),
+                        owned.orElse(null),
+                        leads ? member.leadOrder() : null));
+            }
+        }
+
+        /** The pod knows what the nodes don't: whether its probes pass, and what an older sidecar runs. */
+        private static MemberState state(MirroredMember member, @Nullable PodInfo pod, boolean leads) {
+            return pod == null
+                    ? MemberState.of(leads, member.isDrained(), member.isReady(), member.isStandby())
+                    : MemberState.of(
+                            leads,
+                            member.isDrained() || pod.drained(),
+                            member.isReady() && pod.ready(),
+                            member.isStandby() || pod.lead().runsWhileLeader());
+        }
+
+        /** The status leaves out empty texts, and must be equal to what is read back. */
+        private static @Nullable String orNull(String text) {
+            return text.isEmpty() ? null : text;
+        }
+
+        Roster build(Function<PodInfo, NonMemberReason> reason) {
+            List<PodInfo> out =
+                    unmatched.values().stream().filter(PodInfo::shouldBeMember).toList();
+            return new Roster(
+                    Stream.of(listed, inTrouble, others)
+                            .flatMap(List::stream)
+                            .limit(CurrentGroup.MAX_LISTED)
+                            .toList(),
+                    states,
+                    shards.map(_ -> ownedShards),
+                    pods,
+                    out.size(),
+                    out.stream()
+                            .sorted(Comparator.comparing(PodInfo::createdAt).thenComparing(PodInfo::name))
+                            .limit(CurrentGroup.MAX_LISTED)
+                            .map(pod -> {
+                                NonMemberReason absence = reason.apply(pod);
+                                return new PodOut(pod.name(), absence.reason(), absence.message());
+                            })
+                            .toList());
+        }
+    }
+}

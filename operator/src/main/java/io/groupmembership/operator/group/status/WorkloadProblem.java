@@ -1,0 +1,141 @@
+package io.groupmembership.operator.group.status;
+
+import io.groupmembership.crds.GroupState;
+import io.groupmembership.crds.RevisionStatus;
+import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.group.trial.RevisionStateMachine;
+import io.groupmembership.operator.group.trial.TrialEvent;
+import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.operator.pod.WaitingPodMessage;
+import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A problem with a group's work: one that the nodes report, or one that only its pods show.
+ *
+ * @param state the best {@link GroupState} that a group with this problem can have
+ * @param since empty if only the operator knows the problem
+ */
+public record WorkloadProblem(String reason, String message, String state, Optional<Instant> since) {
+
+    private static final List<String> WORST_FIRST =
+            List.of(GroupState.UNAVAILABLE, GroupState.DEGRADED, GroupState.HEALTHY);
+
+    /** The worst come first, and among those the pods', because they name the cause behind what the nodes see. */
+    public static List<WorkloadProblem> of(
+            List<GroupProblem> reported,
+            Optional<MirroredMember> leader,
+            List<PodInfo> pods,
+            List<RevisionStatus> revisions) {
+        // the report may be older than the view
+        List<GroupProblem> current = reported.stream()
+                .filter(one -> !one.work().equals(GroupProblem.LEAD)
+                        || Optional.ofNullable(one.incarnation()).equals(leader.map(MirroredMember::incarnation)))
+                .toList();
+        return Stream.of(
+                        leader.flatMap(one -> ofLeader(one, pods, current, revisions)).stream(),
+                        current.stream().map(WorkloadProblem::ofNodes),
+                        ofTrials(pods, revisions).stream())
+                .flatMap(some -> some)
+                .sorted(Comparator.comparingInt(one -> WORST_FIRST.indexOf(one.state)))
+                .toList();
+    }
+
+    static boolean makeLeaderUnavailable(List<WorkloadProblem> problems) {
+        return problems.stream().anyMatch(one -> one.state.equals(GroupState.UNAVAILABLE));
+    }
+
+    private static WorkloadProblem ofNodes(GroupProblem one) {
+        String state = one.stopsLead()
+                ? GroupState.UNAVAILABLE
+                : one.severity().equals(GroupProblem.INFO) ? GroupState.HEALTHY : GroupState.DEGRADED;
+        return new WorkloadProblem(one.reason(), one.detail(), state, Optional.of(Instant.parse(one.since())));
+    }
+
+    private static Optional<WorkloadProblem> ofLeader(
+            MirroredMember leader, List<PodInfo> pods, List<GroupProblem> reported, List<RevisionStatus> revisions) {
+        if (leader.run() == 0) {
+            // it need not be a pod with the label
+            return Optional.empty();
+        }
+        PodInfo pod = pods.stream()
+                .filter(one -> leader.podUid().equals(Optional.of(one.uid())))
+                .findFirst()
+                .orElse(null);
+        boolean usesLead = leader.isStandby()
+                || reported.stream().anyMatch(GroupProblem::stopsLead)
+                || pods.stream().anyMatch(one -> one.lead().runsWhileLeader() || one.leadsWhenReady());
+        String state = usesLead ? GroupState.UNAVAILABLE : GroupState.DEGRADED;
+        String name = " of the leader " + leader.memberId();
+        if (pod == null) {
+            return ofOperator("LeaderPodGone", "the pod" + name + " is gone, or has lost its label", state);
+        }
+        if (!pod.run().map(MirroredMember::fingerprint).equals(Optional.of(leader.run()))) {
+            return ofOperator("LeaderNotRunning", "a container" + name + " has ended", state);
+        }
+        if (reported.stream().anyMatch(one -> one.reason().equals("LeaderReplaced"))
+                || pod.containers().stream()
+                        .anyMatch(one -> one.name().equals(WaitingPodMessage.SIDECAR)
+                                && !(one.state() instanceof ContainerState.Running))) {
+            return ofOperator("SidecarRestarted", "the sidecar" + name + " has ended or was restarted", state);
+        }
+        boolean isExplained = reported.stream().anyMatch(one -> one.work().equals(GroupProblem.LEAD));
+        // a pod on trial works, but is not ready for Kubernetes
+        boolean isOnTrial = revisions.stream()
+                .anyMatch(one -> RevisionStateMachine.isOnTrial(one)
+                        && TrialEvent.podOf(one).equals(pod.name()));
+        return usesLead && !isExplained && !((pod.ready() || isOnTrial) && leader.isReady())
+                ? ofOperator("LeaderNotReady", "the pod" + name + " is not ready", state)
+                : Optional.empty();
+    }
+
+    private static Optional<WorkloadProblem> ofTrials(List<PodInfo> pods, List<RevisionStatus> revisions) {
+        Set<String> present = pods.stream()
+                .filter(PodInfo::shouldBeMember)
+                .flatMap(pod -> pod.lead().trial().stream())
+                .map(trial -> trial.revision().id())
+                .collect(Collectors.toSet());
+        return revisions.stream()
+                .filter(one -> present.contains(one.id()))
+                .flatMap(one -> ofTrial(one).stream())
+                .min(Comparator.comparingInt((WorkloadProblem one) -> WORST_FIRST.indexOf(one.state))
+                        .thenComparing(WorkloadProblem::message));
+    }
+
+    private static Optional<WorkloadProblem> ofTrial(RevisionStatus one) {
+        String pod = TrialEvent.podOf(one);
+        return switch (one.phase()) {
+            case RevisionStatus.FAILED ->
+                ofOperator(
+                        "TrialFailed",
+                        "revision " + one.name() + " has failed its trial: " + one.message()
+                                + ". To try again, delete pod " + pod,
+                        GroupState.DEGRADED);
+            case RevisionStatus.WAITING, RevisionStatus.LEADING ->
+                ofOperator(
+                        "OnTrial",
+                        "pods of a new revision are not ready until " + pod + " has passed its trial",
+                        GroupState.HEALTHY);
+            case RevisionStatus.UNTRIED ->
+                ofOperator("OnTrial", TrialEvent.interruption(one), GroupState.HEALTHY)
+                        .filter(_ -> one.message() != null);
+            case RevisionStatus.PREVIEW ->
+                ofOperator(
+                        "Preview",
+                        "revision " + one.name() + " leads once the pods of the present one are gone",
+                        GroupState.HEALTHY);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<WorkloadProblem> ofOperator(String reason, String message, String state) {
+        return Optional.of(new WorkloadProblem(reason, message, state, Optional.empty()));
+    }
+}

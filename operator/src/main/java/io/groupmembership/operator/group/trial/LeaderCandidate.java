@@ -1,0 +1,108 @@
+package io.groupmembership.operator.group.trial;
+
+import io.groupmembership.crds.RevisionStatus;
+import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.pod.ContainerInfo;
+import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
+import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.operator.pod.WaitingPodMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A pod, and what the nodes say of it.
+ *
+ * @param answers false if it misses heartbeats
+ */
+record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean leads, boolean answers) {
+    Optional<PodInfo.TrialInfo> trial() {
+        return pod.lead().trial();
+    }
+
+    boolean belongsTo(RevisionStatus revision) {
+        return trial().filter(trial -> trial.revision().id().equals(revision.id()))
+                .isPresent();
+    }
+
+    boolean isNamedBy(RevisionStatus revision) {
+        return revision.pod() != null && revision.pod().uid().equals(pod.uid().toString());
+    }
+
+    /** Its revision's; a pod without a trial has passed. */
+    String phaseIn(List<RevisionStatus> revisions) {
+        return revisions.stream()
+                .filter(this::belongsTo)
+                .map(RevisionStatus::phase)
+                .findFirst()
+                .orElse(trial().isEmpty() ? RevisionStatus.PASSED : RevisionStatus.UNTRIED);
+    }
+
+    boolean isEstablished(List<RevisionStatus> revisions) {
+        return Set.of(RevisionStatus.PASSED, RevisionStatus.PROMOTED).contains(phaseIn(revisions));
+    }
+
+    /** Our own drain does not count, because it ends as soon as the pod is needed. */
+    boolean canLead() {
+        return pod.shouldBeMember()
+                && answers
+                && pod.run().isPresent()
+                && member.filter(one -> one.run() == 0
+                                || one.run()
+                                        == MirroredMember.fingerprint(pod.run().orElseThrow()))
+                        .filter(one -> pod.lead().drainedForTrial() || !(one.isDrained() || pod.drained()))
+                        .isPresent();
+    }
+
+    boolean serves() {
+        return leads && pod.ready() && member.filter(MirroredMember::isReady).isPresent();
+    }
+
+    boolean keepsCrashing() {
+        return containers().anyMatch(one -> one.restarts() > 0 && !(one.state() instanceof ContainerState.Running));
+    }
+
+    long token() {
+        return member.map(MirroredMember::leadOrder).orElse(0L);
+    }
+
+    RevisionStatus.TrialPod snapshot() {
+        return new RevisionStatus.TrialPod(
+                pod.name(),
+                pod.uid().toString(),
+                token(),
+                containers().mapToInt(ContainerInfo::restarts).sum(),
+                sidecar().mapToInt(ContainerInfo::restarts).sum());
+    }
+
+    boolean hasLostSidecarSince(RevisionStatus.TrialPod before) {
+        return sidecar()
+                .anyMatch(one ->
+                        one.restarts() > before.sidecarRestarts() || !(one.state() instanceof ContainerState.Running));
+    }
+
+    /** How a container of its program has ended, if one has. */
+    Optional<String> crashSince(RevisionStatus.TrialPod before) {
+        boolean restarted = snapshot().restarts() > before.restarts();
+        return containers()
+                .flatMap(container -> (container.state() instanceof ContainerState.Terminated end
+                                ? Optional.of(end)
+                                : container
+                                        .lastEnd()
+                                        .filter(_ -> restarted || container.state() instanceof ContainerState.Waiting))
+                                .map(end -> "container " + container.name() + " exited with code " + end.exitCode()
+                                        + (end.reason().isEmpty() ? "" : " (" + end.reason() + ")"))
+                                .stream())
+                .findFirst();
+    }
+
+    private Stream<ContainerInfo> containers() {
+        return pod.containers().stream()
+                .filter(one -> !one.sidecar() && pod.memberContainers().contains(one.name()));
+    }
+
+    private Stream<ContainerInfo> sidecar() {
+        return pod.containers().stream().filter(one -> one.name().equals(WaitingPodMessage.SIDECAR));
+    }
+}

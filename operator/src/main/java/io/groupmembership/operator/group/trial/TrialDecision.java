@@ -1,0 +1,158 @@
+package io.groupmembership.operator.group.trial;
+
+import static io.groupmembership.crds.RevisionStatus.FAILED;
+import static io.groupmembership.crds.RevisionStatus.LEADING;
+import static io.groupmembership.crds.RevisionStatus.PASSED;
+import static io.groupmembership.crds.RevisionStatus.PREVIEW;
+import static io.groupmembership.crds.RevisionStatus.PROMOTED;
+import static io.groupmembership.crds.RevisionStatus.UNTRIED;
+import static io.groupmembership.crds.RevisionStatus.WAITING;
+
+import io.groupmembership.crds.RevisionStatus;
+import io.groupmembership.operator.injection.whileleader.PodTrial;
+import io.groupmembership.operator.pod.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The next step that follows from a group's {@link RevisionStateMachine}. It uses only moves of the lead and drains, so it can't cause two leaders.
+ *
+ * <ol>
+ *   <li>A change of state is stored before anything is done about it.
+ *   <li>The pods of a revision that has passed are told so.
+ *   <li>The pod on trial gets the lead. A leader that does not yield, as with an older agent, is drained meanwhile.
+ *   <li>Failed revisions and previews are drained while an established pod can lead: one that has passed, or has no trial.
+ *   <li>If the group preempts, pods with a higher priority are drained before they would interrupt a trial.
+ *   <li>Between trials, a leader that stays unready hands over to an established pod, if it has asked for that.
+ * </ol>
+ *
+ * @param preempts whether a member with a higher priority takes the lead back
+ */
+record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
+    private static final Duration YIELD_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(2);
+
+    /** The nodes preempt after 30 s at the earliest. */
+    private static final Duration PREEMPTS_AFTER = Duration.ofSeconds(20);
+
+    sealed interface Step {
+        record Store(List<RevisionStatus> revisions, List<TrialEvent> reports) implements Step {}
+
+        /** @param value empty to remove the annotation */
+        record Annotate(PodInfo pod, String key, String value) implements Step {}
+
+        record MoveLead(PodInfo pod, Optional<TrialEvent> report) implements Step {}
+
+        /** @param needsRecheck whether time alone may call for another step */
+        record Nothing(boolean needsRecheck) implements Step {}
+    }
+
+    Step next() {
+        List<RevisionStatus> next = revisions.next();
+        return next.equals(revisions.stored())
+                ? stepForStoredState()
+                : new Step.Store(next, TrialEvent.of(revisions.stored(), next, hasEstablished()));
+    }
+
+    /** The step that the stored states call for. */
+    Step stepForStoredState() {
+        Optional<RevisionStatus> trial = revisions.stored().stream()
+                .filter(RevisionStateMachine::isOnTrial)
+                .findFirst();
+        return annotatePassedPod()
+                .or(() -> updateDrains(trial))
+                .or(() -> revisions.leaderTerminates()
+                        ? Optional.empty()
+                        : trial.map(this::moveTo).orElseGet(this::replaceUnreadyLeader))
+                .orElseGet(() -> new Step.Nothing(trial.isPresent()
+                        || !revisions.history().serves()
+                        || revisions.stored().stream().anyMatch(revisions::isObsolete)
+                        || revisions.livePods().anyMatch(one -> !one.answers() || isIn(one, UNTRIED, PROMOTED))));
+    }
+
+    private boolean isIn(LeaderCandidate one, String... phases) {
+        return List.of(phases).contains(one.phaseIn(revisions.stored()));
+    }
+
+    private boolean hasEstablished() {
+        return revisions.established().anyMatch(LeaderCandidate::canLead);
+    }
+
+    private Optional<LeaderCandidate> tried(RevisionStatus trial) {
+        return revisions
+                .livePods()
+                .filter(one -> one.isNamedBy(trial) && one.canLead())
+                .findFirst();
+    }
+
+    private Optional<Step> annotatePassedPod() {
+        return revisions
+                .livePods()
+                .filter(one -> one.trial()
+                                .filter(trial -> !trial.state().equals("passed"))
+                                .isPresent()
+                        && isIn(one, PASSED))
+                .findFirst()
+                .map(one -> new Step.Annotate(one.pod(), PodTrial.STATE_ANNOTATION, "passed"));
+    }
+
+    /** If the lead has just changed, the pod may have led and crashed already. */
+    private boolean isSettled(RevisionStatus trial) {
+        Instant changed = revisions.history().leadsSince();
+        return !changed.isAfter(trial.since())
+                || !revisions.now().isBefore(changed.plus(RevisionStateMachine.CRASH_REPORT_DELAY));
+    }
+
+    private Optional<Step> moveTo(RevisionStatus trial) {
+        return tried(trial)
+                .filter(_ -> trial.phase().equals(WAITING) && isSettled(trial))
+                .map(one -> new Step.MoveLead(one.pod(), Optional.empty()));
+    }
+
+    private Optional<Step> replaceUnreadyLeader() {
+        return revisions
+                .established()
+                .filter(one -> one.leads()
+                        && one.pod().lead().handsOverIfUnready()
+                        && revisions.history().staysUnready(one.pod().lead().startTimeout(), revisions.now()))
+                .findFirst()
+                .flatMap(leader -> revisions
+                        .established()
+                        .filter(one -> one.canLead() && one.pod().ready() && one.token() > leader.token())
+                        .min(Comparator.comparingLong(LeaderCandidate::token))
+                        .map(transferee -> new Step.MoveLead(
+                                transferee.pod(), Optional.of(TrialEvent.ofHandover(leader.pod(), transferee.pod())))));
+    }
+
+    /** Drains end first and the leader's begins last, so that the lead goes straight to a pod that should have it. */
+    private Optional<Step> updateDrains(Optional<RevisionStatus> trial) {
+        boolean hasEstablished = hasEstablished();
+        Optional<LeaderCandidate> tried = trial.flatMap(this::tried);
+        return revisions
+                .livePods()
+                .filter(one -> one.pod().lead().drainedForTrial()
+                        != ((hasEstablished && isIn(one, FAILED, PREVIEW))
+                                || tried.filter(other ->
+                                                !other.equals(one) && blocksTrial(one, other, trial.orElseThrow()))
+                                        .isPresent()))
+                .min(Comparator.comparing(
+                                (LeaderCandidate one) -> !one.pod().lead().drainedForTrial())
+                        .thenComparing(LeaderCandidate::leads))
+                .map(one -> new Step.Annotate(
+                        one.pod(), PodTrial.HOLD_ANNOTATION, one.pod().lead().drainedForTrial() ? "" : "true"));
+    }
+
+    /** A drain would take the traffic from a pod that still runs its hook. */
+    private boolean blocksTrial(LeaderCandidate one, LeaderCandidate tried, RevisionStatus trial) {
+        PodInfo.LeadInfo lead = one.pod().lead();
+        return trial.phase().equals(LEADING)
+                ? preempts
+                        && lead.priority() > tried.pod().lead().priority()
+                        && revisions.hasLasted(trial, PREEMPTS_AFTER)
+                : ((one.leads() && isSettled(trial)) || lead.drainedForTrial())
+                        && revisions.hasLasted(trial, lead.hasHook() ? HOOK_TIMEOUT : YIELD_TIMEOUT);
+    }
+}

@@ -1,6 +1,0 @@
-package io.groupmembership.operator.injection;
-
-import io.groupmembership.operator.settings.DefaultImage;
-
-/** @param sidecarImage the default if a cluster names none */
-public record InjectionSettings(DefaultImage sidecarImage, boolean allowsKubeSystem) {}

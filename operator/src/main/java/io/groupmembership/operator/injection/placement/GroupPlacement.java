@@ -1,0 +1,17 @@
+package io.groupmembership.operator.injection.placement;
+
+import io.groupmembership.operator.kubernetes.ClusterKey;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Where a group's pods are, including those that were admitted but are not stored yet.
+ *
+ * @param clusters more than one only if an older operator has split the group
+ * @param tryReserve records that a pod joins this cluster. It returns false if another choice came first: read the claim
+ *     again
+ */
+public record GroupPlacement(Set<ClusterKey> clusters, Predicate<ClusterKey> tryReserve) {
+    /** For a pod that joins no group. */
+    public static final GroupPlacement NONE = new GroupPlacement(Set.of(), _ -> true);
+}

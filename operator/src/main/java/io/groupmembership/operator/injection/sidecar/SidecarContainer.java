@@ -1,0 +1,154 @@
+package io.groupmembership.operator.injection.sidecar;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.SeccompProfile;
+import io.groupmembership.crds.SidecarTemplate.Readiness;
+import io.groupmembership.operator.injection.annotations.MemberPod;
+import io.groupmembership.operator.injection.annotations.StopAnnotations;
+import io.groupmembership.operator.injection.whileleader.LauncherInjection;
+import io.groupmembership.operator.injection.whileleader.PodTrial;
+import io.groupmembership.operator.injection.whileleader.WhileLeaderOptions;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The sidecar's container. It is a native sidecar (an init container that always restarts), so it starts before the
+ * application, ends after it, and lets a Job complete. It complies with the Pod Security level {@code restricted},
+ * whatever the pod's own settings. Its probes use the pod's address, because the kubelet can't reach loopback.
+ */
+public final class SidecarContainer {
+    /**
+     * Effectively unlimited: 2,147,483,647 failures, at most one a second, take 68 years. While a cluster has no
+     * majority, a pod must wait, and its sidecar must not be restarted.
+     */
+    private static final int NEVER = Integer.MAX_VALUE;
+
+    private SidecarContainer() {}
+
+    public static Container of(InjectionPlan plan) {
+        ContainerBuilder container = new ContainerBuilder()
+                .withName(MemberPod.SIDECAR_NAME)
+                .withImage(plan.image())
+                .withImagePullPolicy(plan.imagePullPolicy().value())
+                .withRestartPolicy("Always")
+                .withEnv(environment(plan))
+                .withPorts(plan.ports().declared())
+                .withLivenessProbe(probe(plan, "/healthz", 10, 5, 6))
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
+                .withNewSecurityContext()
+                .withRunAsNonRoot(true)
+                .withPrivileged(false)
+                .withAllowPrivilegeEscalation(false)
+                .withReadOnlyRootFilesystem(true)
+                .withNewCapabilities()
+                .addToDrop("ALL")
+                .endCapabilities()
+                .withSeccompProfile(plan.setsSeccomp() ? new SeccompProfile(null, "RuntimeDefault") : null)
+                .endSecurityContext();
+        if (plan.startupProbe()) {
+            // not /readyz: the pod becomes a member only once its application runs, so the two would wait for each
+            // other
+            container.withStartupProbe(probe(plan, "/healthz", 1, 1, NEVER));
+        }
+        plan.user()
+                .ifPresent(user -> container
+                        .editSecurityContext()
+                        .withRunAsUser(user)
+                        .withRunAsGroup(user)
+                        .endSecurityContext());
+        plan.identity().mount().ifPresent(container::addToVolumeMounts);
+        plan.whileLeader().flatMap(WhileLeaderOptions::checkCa).ifPresent(container::addToVolumeMounts);
+        if (!isEmpty(plan.resources())) {
+            container.withResources(plan.resources());
+        }
+        if (plan.whileLeader().isPresent()) {
+            container.withLifecycle(LauncherInjection.installer()).addToVolumeMounts(LauncherInjection.mount(false));
+        }
+        if (plan.whileLeader().flatMap(WhileLeaderOptions::trial).isPresent()) {
+            // an older sidecar ignores the query, and so works without a trial
+            String path = plan.readiness() == Readiness.MEMBER ? "/readyz" : "/healthz";
+            container
+                    .addToVolumeMounts(PodTrial.mount())
+                    .withReadinessProbe(probe(plan, path + "?trial=passed", 2, 2, 5));
+        } else if (plan.readiness() == Readiness.MEMBER) {
+            container.withReadinessProbe(probe(plan, "/readyz", 5, 2, 2));
+        }
+        return container.build();
+    }
+
+    /**
+     * Variables that others refer to come first, because Kubernetes only replaces $(NAME) if NAME is defined before.
+     */
+    private static List<EnvVar> environment(InjectionPlan plan) {
+        List<EnvVar> variables = new ArrayList<>(List.of(
+                field("GM_NAMESPACE", "metadata.namespace"),
+                field("GM_MEMBER_ID", "metadata.name"),
+                field("GM_POD_UID", "metadata.uid"),
+                field("GM_K8S_NODE", "spec.nodeName"),
+                field("GM_POD_IP", "status.podIP"),
+                value(MemberPod.GROUP_VARIABLE, plan.group()),
+                value(
+                        MemberPod.SERVER_VARIABLE,
+                        plan.cluster().clientUrl(plan.identity().scheme())),
+                value("GM_ADDRESS", "$(GM_POD_IP):" + plan.applicationPort()),
+                value("GM_HEARTBEAT_ADDRESS", "$(GM_POD_IP):" + plan.ports().heartbeat()),
+                value("GM_LISTEN", "127.0.0.1:" + plan.ports().localApi()),
+                value("GM_PROBE_LISTEN", "$(GM_POD_IP):" + plan.ports().heartbeat()),
+                // the kubelet would restart an ended sidecar, even in a deleted pod whose successor has the same name
+                value("GM_WHEN_REPLACED", "wait")));
+        variables.addAll(plan.identity().settings());
+        if (!plan.metadata().isEmpty()) {
+            variables.add(literal("GM_METADATA", plan.metadata()));
+        }
+        if (plan.passesThrough()) {
+            variables.add(value("GM_PASS_THROUGH", "true"));
+        }
+        plan.whileLeader().ifPresent(run -> run.settings().forEach((name, text) -> variables.add(literal(name, text))));
+        plan.stopGrace().ifPresent(time -> variables.add(value(StopAnnotations.GRACE_VARIABLE, time)));
+        return variables;
+    }
+
+    /** For a user's text, in which Kubernetes must not replace $(NAME). */
+    private static EnvVar literal(String name, String text) {
+        return value(name, text.replace("$", "$$"));
+    }
+
+    private static EnvVar value(String name, String value) {
+        return new EnvVarBuilder().withName(name).withValue(value).build();
+    }
+
+    private static EnvVar field(String name, String path) {
+        return new EnvVarBuilder()
+                .withName(name)
+                .withNewValueFrom()
+                .withNewFieldRef()
+                .withApiVersion("v1")
+                .withFieldPath(path)
+                .endFieldRef()
+                .endValueFrom()
+                .build();
+    }
+
+    private static Probe probe(InjectionPlan plan, String path, int periodSeconds, int timeoutSeconds, int failures) {
+        return new ProbeBuilder()
+                .withNewHttpGet()
+                .withPath(path)
+                .withPort(new IntOrString(plan.ports().heartbeat()))
+                .endHttpGet()
+                .withPeriodSeconds(periodSeconds)
+                .withTimeoutSeconds(timeoutSeconds)
+                .withFailureThreshold(failures)
+                .build();
+    }
+
+    private static boolean isEmpty(ResourceRequirements resources) {
+        return resources.getRequests().isEmpty() && resources.getLimits().isEmpty();
+    }
+}

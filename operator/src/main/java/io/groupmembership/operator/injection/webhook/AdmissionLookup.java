@@ -1,0 +1,69 @@
+package io.groupmembership.operator.injection.webhook;
+
+import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.operator.injection.placement.ClusterBinding;
+import io.groupmembership.operator.injection.placement.GroupPlacement;
+import io.groupmembership.operator.injection.placement.PlacementLeases;
+import io.groupmembership.operator.injection.placement.PodNamespace;
+import io.groupmembership.operator.kubernetes.ClusterKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Provides what a decision needs to know about the Kubernetes cluster. */
+public interface AdmissionLookup {
+    /** What is known at the moment. */
+    sealed interface Result {
+        /**
+         * @param clusters of all namespaces
+         * @param groups finds a group in the namespace
+         * @param addresses reads the address of a cluster's Service
+         */
+        record Known(
+                PodNamespace namespace,
+                List<GroupMembershipCluster> clusters,
+                Function<String, KnownGroup> groups,
+                Function<ClusterKey, Optional<String>> addresses)
+                implements Result {
+            public Known {
+                clusters = List.copyOf(clusters);
+            }
+        }
+
+        /** @param reason why nothing is known yet, as a sentence */
+        record Unknown(String reason) implements Result {}
+    }
+
+    record KnownGroup(GroupSpec spec, ClusterBinding binding) {
+        static final KnownGroup WITHOUT_OBJECT = new KnownGroup(GroupSpec.EMPTY, ClusterBinding.NONE);
+    }
+
+    Result read(String namespace);
+
+    /** As {@link PlacementLeases#read}. */
+    GroupPlacement placement(String namespace, String group);
+
+    /** Why {@link #read} can't answer yet; empty once it can. */
+    Optional<String> notReady();
+
+    /** For a process that is not a webhook. */
+    static AdmissionLookup closed(String reason) {
+        return new AdmissionLookup() {
+            @Override
+            public Result read(String namespace) {
+                return new Result.Unknown(reason);
+            }
+
+            @Override
+            public GroupPlacement placement(String namespace, String group) {
+                throw new IllegalStateException(reason);
+            }
+
+            @Override
+            public Optional<String> notReady() {
+                return Optional.of(reason);
+            }
+        };
+    }
+}
