@@ -15,13 +15,13 @@ class JsonLog {
     /** Runs before any part of the node starts and logs. */
     private static final int FIRST = 1;
 
-    void begin(@Observes @Priority(FIRST) StartupEvent event, NodeSettings settings) {
+    void onStart(@Observes @Priority(FIRST) StartupEvent event, NodeSettings settings) {
         if (settings.logJson()) {
-            writeObjects(InitialConfigurator.DELAYED_HANDLER.getHandlers());
+            useJsonFormatter(InitialConfigurator.DELAYED_HANDLER.getHandlers());
         }
     }
 
-    static void writeObjects(Handler... handlers) {
+    static void useJsonFormatter(Handler... handlers) {
         for (Handler handler : handlers) {
             if (handler instanceof ConsoleHandler) {
                 handler.setFormatter(new JsonFormatter());

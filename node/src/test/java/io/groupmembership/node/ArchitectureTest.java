@@ -47,7 +47,7 @@ class ArchitectureTest {
     void theLeadersLoopKnowsNeitherTheMonitorNorItsCallers() {
         noClasses()
                 .that()
-                .haveNameMatching(".*\\.(LeaderLoop|ReturningMembers)(\\$.*)?")
+                .haveNameMatching(".*\\.(LeaderLoop|KeptMemberRejoiner)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(NODE + ".monitor..", NODE + ".api..", NODE + ".http..")

@@ -17,7 +17,7 @@ class JsonLogTest {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         ConsoleHandler console = new ConsoleHandler();
         console.setOutputStream(output);
-        JsonLog.writeObjects(console);
+        JsonLog.useJsonFormatter(console);
         ExtLogRecord said = new ExtLogRecord(Level.ERROR, "two\n\"lines\"", JsonLogTest.class.getName());
         said.setLoggerName("some.Category");
         said.setThrown(new IllegalStateException("why"));

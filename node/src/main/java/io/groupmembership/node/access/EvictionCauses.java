@@ -83,7 +83,7 @@ public final class EvictionCauses implements StateListener {
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         causes.clear();
     }
 

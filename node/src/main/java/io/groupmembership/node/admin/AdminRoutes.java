@@ -16,11 +16,11 @@ import io.groupmembership.node.http.RequestBody;
 import io.groupmembership.node.http.RequestGate;
 import io.groupmembership.node.http.RequestId;
 import io.groupmembership.node.http.StrictJson;
-import io.groupmembership.node.identity.FormDecision;
-import io.groupmembership.node.identity.Formation;
+import io.groupmembership.node.identity.ClusterFormation;
+import io.groupmembership.node.identity.FormRequestDecision;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.identity.RecoverDecision;
-import io.groupmembership.node.identity.Volume;
+import io.groupmembership.node.identity.RecoverRequestDecision;
+import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.configuration.RaftAdministration;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.Replica;
@@ -123,12 +123,12 @@ class AdminRoutes {
      */
     private CompletableFuture<?> form(RoutingContext http) {
         FormRequest request = CollectedBody.json(http, FormRequest.class);
-        Volume volume = identity.volume()
+        VolumeMetadata volume = identity.volume()
                 .orElseThrow(() -> Problems.conflict("refused", "this node's cluster is set by its cluster file"));
-        FormRequests.wanted(volume, request).ifPresent(formation -> {
+        FormRequests.decide(volume, request).ifPresent(formation -> {
             throw new IllegalStateException("a running node is already formed");
         });
-        administration.settleFor(Objects.requireNonNull(request.minimumPeers()));
+        administration.acceptClusterSize(Objects.requireNonNull(request.minimumPeers()));
         return CompletableFuture.completedFuture(replica.status().state());
     }
 
@@ -137,28 +137,29 @@ class AdminRoutes {
         RaftStatus now = replica.status();
         return identity.volume()
                 .flatMap(volume -> volume.formed()
-                        .map(formation ->
-                                RecoverDecision.of(volume, formation, this::stateEpoch, now.leaderNodeId(), request)))
+                        .map(formation -> RecoverRequestDecision.of(
+                                volume, formation, this::stateEpoch, now.leaderNodeId(), request)))
                 .<CompletableFuture<?>>map(decision -> switch (decision) {
-                    case RecoverDecision.Recover recover -> administration.recover(recover.recoveryEpoch());
-                    case RecoverDecision.AlreadySo _ -> CompletableFuture.completedFuture(now.state());
-                    case RecoverDecision.Invalid invalid ->
+                    case RecoverRequestDecision.Recover recover -> administration.recover(recover.recoveryEpoch());
+                    case RecoverRequestDecision.AlreadyRecovered _ -> CompletableFuture.completedFuture(now.state());
+                    case RecoverRequestDecision.Invalid invalid ->
                         throw Problems.invalidField(invalid.field(), invalid.phrase());
-                    case RecoverDecision.Conflict conflict -> throw Problems.conflict("refused", conflict.detail());
+                    case RecoverRequestDecision.Conflict conflict ->
+                        throw Problems.conflict("refused", conflict.detail());
                 })
                 .orElseThrow(() -> Problems.conflict(
                         "refused",
-                        "this node has a cluster file, so it can't recover" + RecoverDecision.RESTORE_INSTEAD));
+                        "this node has a cluster file, so it can't recover" + RecoverRequestDecision.RESTORE_INSTEAD));
     }
 
     private long stateEpoch() {
-        return replica.readAtOnce(MembershipState::recoveryEpoch)
+        return replica.tryRead(MembershipState::recoveryEpoch)
                 .orElseThrow(() -> Problems.unavailable("the state is changing: try again"));
     }
 
     private CompletableFuture<?> changeConfiguration(RoutingContext http) {
         ConfigurationValidation.Change change =
-                ConfigurationValidation.change(CollectedBody.json(http, ConfigurationRequest.class));
+                ConfigurationValidation.validate(CollectedBody.json(http, ConfigurationRequest.class));
         return administration.changeConfiguration(change.expectedPeerIds(), change.peers());
     }
 
@@ -232,12 +233,13 @@ class AdminRoutes {
          * @return what to write to the volume; empty if the volume already says the same
          * @throws io.groupmembership.node.http.ProblemException 400 for an invalid field, 409 if the volume says otherwise
          */
-        static Optional<Formation> wanted(Volume volume, FormRequest request) {
-            return switch (FormDecision.of(volume, request)) {
-                case FormDecision.Form form -> Optional.of(form.formation());
-                case FormDecision.AlreadySo _ -> Optional.empty();
-                case FormDecision.Invalid invalid -> throw Problems.invalidField(invalid.field(), invalid.phrase());
-                case FormDecision.Conflict conflict -> throw Problems.conflict("refused", conflict.detail());
+        static Optional<ClusterFormation> decide(VolumeMetadata volume, FormRequest request) {
+            return switch (FormRequestDecision.of(volume, request)) {
+                case FormRequestDecision.Form form -> Optional.of(form.formation());
+                case FormRequestDecision.AlreadyFormed _ -> Optional.empty();
+                case FormRequestDecision.Invalid invalid ->
+                    throw Problems.invalidField(invalid.field(), invalid.phrase());
+                case FormRequestDecision.Conflict conflict -> throw Problems.conflict("refused", conflict.detail());
             };
         }
     }

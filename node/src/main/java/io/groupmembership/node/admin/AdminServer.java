@@ -1,6 +1,6 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.HostPort;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Listens on the node's admin port, which is separate from the clients' port. */
 @ApplicationScoped
 class AdminServer {
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
     private static final int IDLE_SECONDS = 120;
     private static final int HEADER_BYTES = 16 * 1024;
 
@@ -48,17 +48,17 @@ class AdminServer {
                 .setMaxHeaderSize(HEADER_BYTES);
         tls.applyForAdministrators(options);
         try {
-            server = joined(vertx.createHttpServer(options)
+            server = await(vertx.createHttpServer(options)
                     .requestHandler(routes.router(vertx))
                     .listen());
         } catch (CompletionException e) {
-            String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
-            throw new IdentityException("the admin port " + at + " can't be opened (" + why
+            String reason = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
+            throw new InvalidSetupException("the admin port " + at + " can't be opened (" + reason
                     + "): stop the program that listens there, or give the node other ports");
         }
     }
 
-    private static <T> T joined(Future<T> future) {
+    private static <T> T await(Future<T> future) {
         return future.toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(10, TimeUnit.SECONDS)
@@ -70,7 +70,7 @@ class AdminServer {
             server.close()
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .completeOnTimeout(null, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
     }

@@ -8,7 +8,7 @@ import io.groupmembership.node.http.StrictJson;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeOwner;
 import io.groupmembership.node.raft.replica.Replica;
-import io.groupmembership.node.raft.storage.StoppedVolume;
+import io.groupmembership.node.raft.storage.OfflineBackup;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
 import io.groupmembership.protocol.files.PrivateFile;
@@ -48,7 +48,7 @@ final class BackupRoute {
     /** Before the resources, but after {@code RequestGate}. */
     private static final int BEFORE_RESOURCES = 900;
 
-    private static final int PART_BYTES = 64 * 1024;
+    private static final int CHUNK_BYTES = 64 * 1024;
 
     private final Replica replica;
     private final NodeIdentity identity;
@@ -92,7 +92,7 @@ final class BackupRoute {
     private Future<Buffer> send(HttpServerResponse response) {
         try {
             return Future.succeededFuture(
-                    replica.lostVolume().isPresent() ? sendLastCopy(response) : sendAllButTheEnd(response));
+                    replica.lostVolume().isPresent() ? sendLastCopy(response) : sendAllButLastChunk(response));
         } catch (IOException | RuntimeException e) {
             return Future.failedFuture(e);
         } finally {
@@ -119,8 +119,8 @@ final class BackupRoute {
             }
         };
         return replica.read(state -> {
-            try (OutputStream out = new BufferedOutputStream(body, PART_BYTES)) {
-                StoppedVolume.write(owner, state, System.currentTimeMillis(), out);
+            try (OutputStream out = new BufferedOutputStream(body, CHUNK_BYTES)) {
+                OfflineBackup.write(owner, state, System.currentTimeMillis(), out);
                 return Buffer.buffer();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -134,20 +134,20 @@ final class BackupRoute {
     }
 
     /** Holds one part in memory at a time. The file is gone when this ends, however it does. */
-    private Buffer sendAllButTheEnd(HttpServerResponse response) throws IOException {
+    private Buffer sendAllButLastChunk(HttpServerResponse response) throws IOException {
         replica.barrier().join();
         try {
             BackupHeader header = write();
-            Buffer part = Buffer.buffer(BackupFrame.head(StrictJson.write(header)));
+            Buffer chunk = Buffer.buffer(BackupFrame.head(StrictJson.write(header)));
             try (InputStream in = Files.newInputStream(file)) {
                 response.putHeader("Content-Type", "application/octet-stream")
-                        .putHeader("Content-Length", String.valueOf(part.length() + header.snapshotBytes()));
-                for (byte[] next = in.readNBytes(PART_BYTES); next.length > 0; next = in.readNBytes(PART_BYTES)) {
-                    await(response.write(part));
-                    part = Buffer.buffer(next);
+                        .putHeader("Content-Length", String.valueOf(chunk.length() + header.snapshotBytes()));
+                for (byte[] next = in.readNBytes(CHUNK_BYTES); next.length > 0; next = in.readNBytes(CHUNK_BYTES)) {
+                    await(response.write(chunk));
+                    chunk = Buffer.buffer(next);
                 }
             }
-            return part;
+            return chunk;
         } finally {
             deleteLeftover();
         }
@@ -156,7 +156,7 @@ final class BackupRoute {
     private BackupHeader write() throws IOException {
         PrivateFile.replace(file);
         try (OutputStream out = Files.newOutputStream(file)) {
-            Written written = replica.read(state -> write(state, out));
+            SnapshotSummary written = replica.read(state -> write(state, out));
             if (written.failure != null) {
                 throw written.failure;
             }
@@ -182,7 +182,7 @@ final class BackupRoute {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    private record Written(
+    private record SnapshotSummary(
             String clusterId,
             long recoveryEpoch,
             long logIndex,
@@ -191,14 +191,14 @@ final class BackupRoute {
             int keys,
             @Nullable IOException failure) {}
 
-    private static Written write(MembershipState state, OutputStream out) {
+    private static SnapshotSummary write(MembershipState state, OutputStream out) {
         IOException failure = null;
         try {
             SnapshotCodec.write(state, out);
         } catch (IOException e) {
             failure = e;
         }
-        return new Written(
+        return new SnapshotSummary(
                 state.clusterId().toString(),
                 state.recoveryEpoch(),
                 state.appliedIndex(),

@@ -29,7 +29,7 @@ final class ConfigurationValidation {
     /** A validated configuration. */
     record Change(Optional<List<String>> expectedPeerIds, List<Peer> peers) {}
 
-    static Change change(ConfigurationRequest request) {
+    static Change validate(ConfigurationRequest request) {
         return new Change(expected(request.expected()), peers(request.peers()));
     }
 
@@ -37,10 +37,10 @@ final class ConfigurationValidation {
         if (expected == null) {
             return Optional.empty();
         }
-        bounded("expected", expected.size());
+        checkSize("expected", expected.size());
         List<String> peerIds = new ArrayList<>();
         for (int i = 0; i < expected.size(); i++) {
-            peerIds.add(peerId("expected[" + i + "]", expected.get(i)));
+            peerIds.add(checkPeerId("expected[" + i + "]", expected.get(i)));
         }
         return Optional.of(List.copyOf(peerIds));
     }
@@ -49,7 +49,7 @@ final class ConfigurationValidation {
         if (peers == null) {
             throw Problems.invalidField("peers", "is required");
         }
-        bounded("peers", peers.size());
+        checkSize("peers", peers.size());
         List<Peer> checked = new ArrayList<>();
         Set<String> peerIds = new HashSet<>();
         for (int i = 0; i < peers.size(); i++) {
@@ -58,24 +58,24 @@ final class ConfigurationValidation {
             if (peer == null) {
                 throw Problems.invalidField(field, "must not be null");
             }
-            if (!peerIds.add(peerId(field + ".peerId", peer.peerId()))) {
+            if (!peerIds.add(checkPeerId(field + ".peerId", peer.peerId()))) {
                 throw Problems.invalidField(field + ".peerId", "is a duplicate");
             }
-            address(field + ".address", peer.address());
-            address(field + ".clientAddress", peer.clientAddress());
-            address(field + ".adminAddress", peer.adminAddress());
+            checkAddress(field + ".address", peer.address());
+            checkAddress(field + ".clientAddress", peer.clientAddress());
+            checkAddress(field + ".adminAddress", peer.adminAddress());
             checked.add(peer);
         }
         return List.copyOf(checked);
     }
 
-    private static void bounded(String field, int size) {
+    private static void checkSize(String field, int size) {
         if (size < 1 || size > MAX_PEERS) {
             throw Problems.invalidField(field, "must have 1 to " + MAX_PEERS + " peers, not " + size);
         }
     }
 
-    private static String peerId(String field, @Nullable String peerId) {
+    private static String checkPeerId(String field, @Nullable String peerId) {
         if (peerId == null) {
             throw Problems.invalidField(field, "is required");
         }
@@ -97,7 +97,7 @@ final class ConfigurationValidation {
         }
     }
 
-    private static void address(String field, @Nullable String address) {
+    private static void checkAddress(String field, @Nullable String address) {
         if (address == null) {
             throw Problems.invalidField(field, "is required");
         }

@@ -2,9 +2,9 @@ package io.groupmembership.node.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.DurableFile;
-import io.groupmembership.node.identity.Formation;
-import io.groupmembership.node.raft.storage.RestoredStart;
+import io.groupmembership.node.raft.storage.BackupImport;
 import io.groupmembership.protocol.backup.BackupException;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.RestoreFile;
@@ -35,7 +35,7 @@ final class UploadedBackup {
     /** Written last: it says that the backup beside it is complete. */
     private static final String RECORD = "restore.uploaded";
 
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final int CHUNK_BYTES = 1 << 16;
     private static final long MAX_BYTES = 1L << 30;
 
@@ -51,10 +51,10 @@ final class UploadedBackup {
 
     /** The recovery epoch of the cluster that would begin from it; 0 if there is no backup. */
     long recoveryEpoch() throws IOException {
-        return held().map(Restored::recoveryEpoch).orElse(0L);
+        return stored().map(Restored::recoveryEpoch).orElse(0L);
     }
 
-    private Optional<Restored> held() throws IOException {
+    private Optional<Restored> stored() throws IOException {
         return Files.exists(record)
                 ? Optional.of(new ObjectMapper().readValue(record.toFile(), Restored.class))
                 : Optional.empty();
@@ -66,32 +66,32 @@ final class UploadedBackup {
      * @throws io.groupmembership.node.http.ProblemException 400 if no cluster can begin from it, 409 if there is another
      */
     void receive(InputStream body, long recoveryEpoch) throws IOException {
-        Path draft = backup.resolveSibling(backup.getFileName() + ".part");
+        Path temporary = backup.resolveSibling(backup.getFileName() + ".part");
         try {
-            copy(body, draft);
-            Restored received = RestoredStart.check(draft, recoveryEpoch, System.currentTimeMillis());
-            Optional<Restored> held = held();
-            if (held.isEmpty()) {
-                DurableFile.sync(draft);
-                Files.move(draft, backup, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            copy(body, temporary);
+            Restored received = BackupImport.check(temporary, recoveryEpoch, System.currentTimeMillis());
+            Optional<Restored> stored = stored();
+            if (stored.isEmpty()) {
+                DurableFile.sync(temporary);
+                Files.move(temporary, backup, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
                 DurableFile.sync(directory);
                 DurableFile.replace(record, new ObjectMapper().writeValueAsBytes(received));
-            } else if (!held.get().snapshotSha256().equals(received.snapshotSha256())
-                    || held.get().recoveryEpoch() != recoveryEpoch) {
+            } else if (!stored.get().snapshotSha256().equals(received.snapshotSha256())
+                    || stored.get().recoveryEpoch() != recoveryEpoch) {
                 throw Problems.conflict("refused", "this node already has another backup, or another recovery epoch");
             }
         } catch (BackupException e) {
             throw Problems.invalidField("backup", String.valueOf(e.getMessage()));
         } finally {
-            Files.deleteIfExists(draft);
+            Files.deleteIfExists(temporary);
         }
     }
 
-    private static void copy(InputStream body, Path draft) throws IOException {
-        PrivateFile.replace(draft);
-        try (OutputStream out = Files.newOutputStream(draft)) {
+    private static void copy(InputStream body, Path temporary) throws IOException {
+        PrivateFile.replace(temporary);
+        try (OutputStream out = Files.newOutputStream(temporary)) {
             long bytes = 0;
-            for (byte[] chunk = next(body); chunk.length > 0; chunk = next(body)) {
+            for (byte[] chunk = readChunk(body); chunk.length > 0; chunk = readChunk(body)) {
                 bytes += chunk.length;
                 if (bytes > MAX_BYTES) {
                     throw Problems.bodyTooLarge(MAX_BYTES);
@@ -102,11 +102,11 @@ final class UploadedBackup {
     }
 
     /** The JDK's server has no time limit for reads, but an interrupt closes the connection. */
-    private static byte[] next(InputStream body) throws IOException {
+    private static byte[] readChunk(InputStream body) throws IOException {
         FutureTask<byte[]> read = new FutureTask<>(() -> body.readNBytes(CHUNK_BYTES));
         Thread.startVirtualThread(read);
         try {
-            return read.get(SILENCE_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+            return read.get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the upload has stopped", e);
         } catch (InterruptedException e) {
@@ -123,24 +123,25 @@ final class UploadedBackup {
      *
      * @throws io.groupmembership.node.http.ProblemException 409 if the founder would lose its backup
      */
-    void beforeForming(Formation formation, ClusterFile.Node self) throws IOException {
-        Optional<Restored> held = held();
+    void beforeForming(ClusterFormation formation, ClusterFile.Node self) throws IOException {
+        Optional<Restored> stored = stored();
         Path restoreFile = directory.resolve(RestoreFile.FILE_NAME);
-        if (held.isEmpty() || !formation.founder()) {
+        if (stored.isEmpty() || !formation.founder()) {
             for (Path file : List.of(record, restoreFile, backup)) {
                 Files.deleteIfExists(file);
             }
             return;
         }
-        if (held.get().recoveryEpoch() != formation.recoveryEpoch()) {
+        if (stored.get().recoveryEpoch() != formation.recoveryEpoch()) {
             throw Problems.conflict(
                     "refused",
                     "this node has a backup, and can only found a cluster of recovery epoch "
-                            + held.get().recoveryEpoch());
+                            + stored.get().recoveryEpoch());
         }
         ClusterFile cluster = new ClusterFile(formation.clusterId(), formation.clusterName(), List.of(self));
         DurableFile.replace(
-                restoreFile, new ObjectMapper().writeValueAsBytes(new RestoreFile(self.nodeId(), cluster, held.get())));
+                restoreFile,
+                new ObjectMapper().writeValueAsBytes(new RestoreFile(self.nodeId(), cluster, stored.get())));
     }
 
     /** Call this once the volume is formed. The first start deletes the other files. */

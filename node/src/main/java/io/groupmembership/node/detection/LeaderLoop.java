@@ -18,7 +18,7 @@ import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.RaftRole;
-import io.groupmembership.node.raft.progress.Part;
+import io.groupmembership.node.raft.progress.Subsystem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the node table up to date, and removes members that are gone. Every node registers itself. While this node
  * leads it collects the nodes' reports: beats are added to ticks, a node without beats is declared down
  * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher}, {@link SeatVoteCounter}).
- * Kept members that answer again rejoin ({@link ReturningMembers}). All of this runs on one thread.
+ * Kept members that answer again rejoin ({@link KeptMemberRejoiner}). All of this runs on one thread.
  */
 public final class LeaderLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
@@ -54,13 +54,13 @@ public final class LeaderLoop implements AutoCloseable {
 
     private static final int MAX_WAITING = 4_096;
 
-    private static final CompletableFuture<Result> NOTHING = CompletableFuture.completedFuture(new Result.Done());
+    private static final CompletableFuture<Result> COMPLETED = CompletableFuture.completedFuture(new Result.Done());
 
     /** The requester of probes for members that may rejoin. No node has this name. */
-    public static final String RETURNS = "";
+    public static final String REJOIN_REQUESTER = "";
 
     /** The state of a term in which this node leads. */
-    private record LeaderTerm(long term, LeaderProposer rounds, ReturningMembers returning) {}
+    private record LeaderTerm(long term, LeaderProposer rounds, KeptMemberRejoiner rejoiner) {}
 
     private final class TermLog implements LeaderProposer.Log {
         private final long term;
@@ -83,18 +83,18 @@ public final class LeaderLoop implements AutoCloseable {
         public BooleanSupplier proposeAboutSeats(List<Command> commands) {
             CompletableFuture<Void> ending = all(commands.stream()
                     .flatMap(command -> command instanceof Command.Remove(List<Command.Removal> targets)
-                            ? explained(targets).stream()
+                            ? removalsWithCauses(targets).stream()
                             : Stream.of(command))
                     .map(command -> raft.submitInTerm(term, command)));
             // the reports for the next step may arrive first
-            var _ = ending.thenRun(() -> voted(List.of()));
-            commands.forEach(LeaderLoop::logEnd);
+            var _ = ending.thenRun(() -> onSeatReports(List.of()));
+            commands.forEach(LeaderLoop::logRemoval);
             return ending::isDone;
         }
 
         @Override
         public BooleanSupplier remove(List<Command.Removal> targets) {
-            return all(explained(targets).stream().map(LeaderLoop.this::remove))::isDone;
+            return all(removalsWithCauses(targets).stream().map(LeaderLoop.this::remove))::isDone;
         }
 
         private static CompletableFuture<Void> all(Stream<CompletableFuture<Result>> proposals) {
@@ -102,7 +102,7 @@ public final class LeaderLoop implements AutoCloseable {
         }
     }
 
-    private final class Returns implements ReturningMembers.Actions {
+    private final class RejoinActions implements KeptMemberRejoiner.Actions {
         @Override
         public <T> T read(Function<MembershipState, T> reader) {
             return raft.read(reader);
@@ -116,12 +116,12 @@ public final class LeaderLoop implements AutoCloseable {
         @Override
         public void join(KeptMembers.KeptMember kept) {
             raft.read(state -> KeptMembers.rejoin(state, kept)).ifPresent(command -> {
-                var _ = LeaderLoop.this.submit(command).thenAccept(result -> rejoined(kept, command, result));
+                var _ = LeaderLoop.this.submit(command).thenAccept(result -> onRejoined(kept, command, result));
             });
         }
 
         /** The older command lets a member in that is no longer kept, so that one leaves again. */
-        private void rejoined(KeptMembers.KeptMember kept, Command command, Result result) {
+        private void onRejoined(KeptMembers.KeptMember kept, Command command, Result result) {
             if (result instanceof Result.Joins joins
                     && joins.results().getFirst() instanceof Result.Joined joined
                     && joined.created()) {
@@ -154,8 +154,8 @@ public final class LeaderLoop implements AutoCloseable {
 
     private volatile Consumer<MonitoredMember> prober = _ -> {};
     private volatile UnaryOperator<Command.Removal> explainer = UnaryOperator.identity();
-    private @Nullable LeaderTerm leading;
-    private CompletableFuture<Result> registering = NOTHING;
+    private @Nullable LeaderTerm leaderTerm;
+    private CompletableFuture<Result> registering = COMPLETED;
     private boolean registered;
 
     /**
@@ -169,7 +169,7 @@ public final class LeaderLoop implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Sets the action that probes members that may rejoin, for {@link #RETURNS}. */
+    /** Sets the action that probes members that may rejoin, for {@link #REJOIN_REQUESTER}. */
     public void setProber(Consumer<MonitoredMember> newProber) {
         prober = newProber;
     }
@@ -180,15 +180,15 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     public void start() {
-        executor.execute(this::turns);
+        executor.execute(this::runAndReschedule);
     }
 
-    private void turns() {
-        turn();
+    private void runAndReschedule() {
+        runOnce();
         try {
-            long pause = leading == null && registered ? FOLLOWER_PERIOD_MILLIS : PERIOD_MILLIS;
-            raft.turned(Part.LEADER_LOOP, Duration.ofMillis(pause));
-            var _ = executor.schedule(this::turns, pause, TimeUnit.MILLISECONDS);
+            long delayMillis = leaderTerm == null && registered ? FOLLOWER_PERIOD_MILLIS : PERIOD_MILLIS;
+            raft.recordLoopIteration(Subsystem.LEADER_LOOP, Duration.ofMillis(delayMillis));
+            var _ = executor.schedule(this::runAndReschedule, delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("this node is stopping", e);
         }
@@ -196,49 +196,50 @@ public final class LeaderLoop implements AutoCloseable {
 
     // ---- reports of nodes; dropped if too many wait
 
-    public void heard(PeerMessage.NodeReport report) {
-        hear(now -> now.rounds().onBeat(report.beat(), report.missing(), raft.configuredNodes(), clock.getAsLong()));
+    public void onReport(PeerMessage.NodeReport report) {
+        runIfLeader(current ->
+                current.rounds().onBeat(report.beat(), report.missing(), raft.configuredNodes(), clock.getAsLong()));
     }
 
-    public void suspected(List<Command.Removal> targets) {
-        hear(now -> targets.forEach(target -> now.rounds().onSuspicion(target, clock.getAsLong())));
+    public void onSuspected(List<Command.Removal> targets) {
+        runIfLeader(current -> targets.forEach(target -> current.rounds().onSuspicion(target, clock.getAsLong())));
     }
 
-    public void voted(List<PeerMessage.SeatReport> reports) {
-        hear(now -> {
-            reports.forEach(report -> now.rounds().onSeatReport(report, clock.getAsLong()));
+    public void onSeatReports(List<PeerMessage.SeatReport> reports) {
+        runIfLeader(current -> {
+            reports.forEach(report -> current.rounds().onSeatReport(report, clock.getAsLong()));
             if (!isCountQueued) {
                 isCountQueued = true;
                 executor.execute(() -> {
                     isCountQueued = false;
-                    countVotes(now);
+                    countVotes(current);
                 });
             }
         });
     }
 
     /** The results of probes for members that may rejoin. */
-    public void found(List<PeerMessage.ProbeResult> findings) {
-        hear(now -> now.returning().found(findings, clock.getAsLong()));
+    public void onProbeResults(List<PeerMessage.ProbeResult> findings) {
+        runIfLeader(current -> current.rejoiner().onProbeResult(findings, clock.getAsLong()));
     }
 
     private interface Hearing {
-        void by(LeaderTerm leading);
+        void by(LeaderTerm leaderTerm);
     }
 
-    private void hear(Hearing hearing) {
+    private void runIfLeader(Hearing task) {
         if (executor.getQueue().size() > MAX_WAITING) {
             return;
         }
         try {
             executor.execute(() -> {
-                if (leading == null) {
+                if (leaderTerm == null) {
                     // the sender believes that this node leads
-                    turn();
+                    runOnce();
                 }
-                LeaderTerm now = leading;
-                if (now != null) {
-                    hearing.by(now);
+                LeaderTerm current = leaderTerm;
+                if (current != null) {
+                    task.by(current);
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -248,42 +249,44 @@ public final class LeaderLoop implements AutoCloseable {
 
     // ---- turns
 
-    private void turn() {
+    private void runOnce() {
         try {
-            RaftRole standing = raft.standing();
-            lead(standing);
-            if (standing.ready()) {
+            RaftRole role = raft.role();
+            updateTerm(role);
+            if (role.ready()) {
                 register();
                 List<NodeRecord> nodes = raft.read(MembershipState::nodes);
                 nodeReturns.observe(nodes, clock.getAsLong());
                 List<String> settling = settlingNodes.observe(nodes, raft.configuredNodes(), clock.getAsLong());
-                raft.settling(raft.read(MembershipState::hasSeats) ? settling : List.of());
+                raft.setSettlingNodes(raft.read(MembershipState::hasSeats) ? settling : List.of());
             }
-            LeaderTerm now = leading;
-            if (now != null) {
-                countVotes(now);
+            LeaderTerm current = leaderTerm;
+            if (current != null) {
+                countVotes(current);
             }
             // a recovering survivor confirms nobody until all leases that others may have granted have expired
-            if (now != null && raft.servesClients() && now.rounds().tick(raft.commitIndex(), clock.getAsLong())) {
-                now.returning().turn(clock.getAsLong());
+            if (current != null
+                    && raft.servesClients()
+                    && current.rounds().tick(raft.commitIndex(), clock.getAsLong())) {
+                current.rejoiner().runOnce(clock.getAsLong());
             }
         } catch (RuntimeException e) {
             LOG.warn("the node table could not be updated: {}", e.toString());
         }
     }
 
-    private void lead(RaftRole standing) {
-        if (!standing.leads()) {
-            leading = null;
-        } else if (leading == null || leading.term() != standing.term()) {
-            leading = new LeaderTerm(
-                    standing.term(),
+    private void updateTerm(RaftRole role) {
+        if (!role.isLeader()) {
+            leaderTerm = null;
+        } else if (leaderTerm == null || leaderTerm.term() != role.term()) {
+            leaderTerm = new LeaderTerm(
+                    role.term(),
                     new LeaderProposer(
-                            new TermLog(standing.term()),
+                            new TermLog(role.term()),
                             new NodeLiveness(timing, nodeReturns, clock.getAsLong()),
                             new RemovalBatcher(timing),
                             new SeatVoteCounter(clock.getAsLong())),
-                    new ReturningMembers(new Returns(), clock.getAsLong()));
+                    new KeptMemberRejoiner(new RejoinActions(), clock.getAsLong()));
         }
     }
 
@@ -305,9 +308,9 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     private CompletableFuture<Result> propose(long term, Command command) {
-        CompletableFuture<Result> agreed = raft.submitInTerm(term, command);
+        CompletableFuture<Result> committed = raft.submitInTerm(term, command);
         return command instanceof Command.NodeDown down
-                ? agreed.whenComplete((_, failure) -> {
+                ? committed.whenComplete((_, failure) -> {
                     if (failure == null) {
                         LOG.info(
                                 "{} is declared down: no valid beat for {} ms",
@@ -315,14 +318,14 @@ public final class LeaderLoop implements AutoCloseable {
                                 timing.nodeTimeoutMillis());
                     }
                 })
-                : agreed;
+                : committed;
     }
 
-    private void countVotes(LeaderTerm now) {
-        now.rounds().countVotes(raft.servesClients(), clock.getAsLong());
+    private void countVotes(LeaderTerm current) {
+        current.rounds().countVotes(raft.servesClients(), clock.getAsLong());
     }
 
-    private static void logEnd(Command command) {
+    private static void logRemoval(Command command) {
         if (command instanceof Command.RevokeSuspected(List<Command.SuspectedMember> members)) {
             Command.SuspectedMember first = members.getFirst();
             LOG.info(
@@ -337,7 +340,7 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     /** Packs the removals after their causes are added, because those take room too. */
-    private List<Command.Remove> explained(List<Command.Removal> targets) {
+    private List<Command.Remove> removalsWithCauses(List<Command.Removal> targets) {
         return RemoveCommandPacker.of(targets.stream().map(explainer).toList());
     }
 
@@ -361,7 +364,7 @@ public final class LeaderLoop implements AutoCloseable {
      * Announces that this node is leaving, so that others take over its members at once. Waits at most this long. The
      * node must have stopped its beats before.
      */
-    public void leave(Duration limit) {
+    public void leave(Duration timeout) {
         executor.shutdownNow();
         Optional<NodeRecord> known = raft.read(state -> state.node(self.nodeId()));
         if (known.isEmpty() || !known.get().live()) {
@@ -370,7 +373,7 @@ public final class LeaderLoop implements AutoCloseable {
         try {
             Result result = submit(
                             new Command.NodeDown(self.nodeId(), known.get().liveness()))
-                    .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             LOG.debug("this node announced its shutdown: {}", result);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("this node could not announce its shutdown: {}", e.toString());

@@ -32,7 +32,7 @@ public final class MonitorAssignments implements StateListener {
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         slot = state.node(nodeId).map(NodeRecord::slot).orElse(NOT_REGISTERED);
         List<MonitoredMember> mine = new ArrayList<>();
         state.forEachMonitoredBy(
@@ -42,15 +42,15 @@ public final class MonitorAssignments implements StateListener {
                                 .withFingerprint(state.fingerprint(group.group(), member))));
         detector.retainOnly(mine);
         // the changes up to here are unknown
-        detector.concerned(
+        detector.onOwnStateChanged(
                 mine.stream().map(MonitoredMember::incarnation).collect(Collectors.toSet()), state.position());
-        tellNodes(state);
+        updateLiveNodes(state);
     }
 
     @Override
     public void onRecovered() {
         replica.read(state -> {
-            replaced(state);
+            onStateReplaced(state);
             return state;
         });
     }
@@ -61,19 +61,19 @@ public final class MonitorAssignments implements StateListener {
             slot = node.slot();
         }
         replica.read(state -> {
-            tellNodes(state);
+            updateLiveNodes(state);
             return state;
         });
     }
 
-    private void tellNodes(MembershipState state) {
-        detector.nodesAre(state.nodes().stream().filter(NodeRecord::live).toList());
+    private void updateLiveNodes(MembershipState state) {
+        detector.setLiveNodes(state.nodes().stream().filter(NodeRecord::live).toList());
     }
 
     @Override
     public void onAssigned(GroupKey group, Member member, GroupPolicy policy) {
         if (member.seatsAt(slot) > 0) {
-            watch(group, member, policy);
+            monitor(group, member, policy);
         } else if (member.assignmentEpoch() > 1) {
             detector.forget(member.incarnation());
         }
@@ -82,11 +82,11 @@ public final class MonitorAssignments implements StateListener {
     @Override
     public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
         if (member.seatsAt(slot) > 0) {
-            watch(group, member, policy);
+            monitor(group, member, policy);
         }
     }
 
-    private void watch(GroupKey group, Member member, GroupPolicy policy) {
+    private void monitor(GroupKey group, Member member, GroupPolicy policy) {
         // the view after the whole entry: it only tells the agent that there is news
         detector.monitor(
                 replica.read(state -> MonitoredMember.forSlot(slot, group, member, policy, state.viewNumber(group))
@@ -96,32 +96,32 @@ public final class MonitorAssignments implements StateListener {
     @Override
     public void onRemoved(GroupKey group, Member member) {
         if (member.seatsAt(slot) > 0) {
-            detector.changed(member.incarnation(), OwnState.REMOVED);
+            detector.onFingerprintChanged(member.incarnation(), OwnState.REMOVED);
             detector.forget(member.incarnation());
         }
     }
 
     @Override
     public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
-        detector.policyChanged(group, policy);
+        detector.onPolicyChanged(group, policy);
     }
 
     @Override
     public void onViewChanged(ViewChange change) {
-        detector.viewChanged(change.group(), change.view());
+        detector.onViewChanged(change.group(), change.view());
     }
 
     @Override
     public void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {
-        detector.concerned(incarnations, position);
+        detector.onOwnStateChanged(incarnations, position);
         replica.read(state -> state.fingerprintsAfter(group, incarnations, slot))
-                .forEach(detector::changed);
+                .forEach(detector::onFingerprintChanged);
     }
 
     @Override
     public void onBeatApplied(String ofNode, long nonce) {
         if (ofNode.equals(nodeId)) {
-            detector.ticked(nonce);
+            detector.onBeatApplied(nonce);
         }
     }
 }

@@ -13,7 +13,7 @@ import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorListener;
 import io.groupmembership.node.plans.Successors;
 import io.groupmembership.node.raft.RaftNode;
-import io.groupmembership.node.raft.progress.Part;
+import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.recent.MissedHeartbeats;
 import io.groupmembership.protocol.heartbeat.Availability;
 import java.time.Duration;
@@ -30,19 +30,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends this node's findings to the leader and the other nodes, and passes their messages to this node's detector.
- * Messages are sent on a separate thread, so the event loop never waits. If {@value #WAITING} messages are queued,
+ * Messages are sent on a separate thread, so the event loop never waits. If {@value #MAX_QUEUED} messages are queued,
  * further ones are dropped: all of them are repeated anyway.
  */
 public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMessenger.class);
-    private static final int WAITING = 4_096;
-    private static final int ITEMS = 1_000;
+    private static final int MAX_QUEUED = 4_096;
+    private static final int MAX_ITEMS_PER_MESSAGE = 1_000;
 
     private final String nodeId;
     private final long bootId;
     private final Duration tick;
     private final RaftNode raft;
-    private final LeaderLoop leaderDuty;
+    private final LeaderLoop leaderLoop;
     private final MissedHeartbeats missed;
     private final Successors successors;
     private final ThreadPoolExecutor sender;
@@ -54,7 +54,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             long bootId,
             ClusterTiming timing,
             RaftNode raft,
-            LeaderLoop leaderDuty,
+            LeaderLoop leaderLoop,
             MissedHeartbeats missed,
             Successors successors) {
         this.successors = successors;
@@ -63,13 +63,13 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         this.bootId = bootId;
         this.tick = Duration.ofMillis(timing.tickMillis());
         this.raft = raft;
-        this.leaderDuty = leaderDuty;
+        this.leaderLoop = leaderLoop;
         this.sender = new ThreadPoolExecutor(
                 1,
                 1,
                 0,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING),
+                new ArrayBlockingQueue<>(MAX_QUEUED),
                 Thread.ofPlatform().daemon().name("peer-talk").factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
@@ -82,14 +82,14 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     // ---- findings of this node
 
     @Override
-    public void suspected(List<Command.Removal> targets) {
+    public void onSuspected(List<Command.Removal> targets) {
         LOG.info("{} members are suspected, the first is {}", targets.size(), name(targets.getFirst()));
-        inParts(targets, part -> raft.tellLeader(new PeerMessage.Suspicions(part)));
+        sendInChunks(targets, chunk -> raft.sendToLeader(new PeerMessage.Suspicions(chunk)));
     }
 
     @Override
-    public void seats(List<PeerMessage.SeatReport> reports) {
-        inParts(reports, part -> raft.tellLeader(new PeerMessage.SeatReports(part)));
+    public void onSeatReports(List<PeerMessage.SeatReport> reports) {
+        sendInChunks(reports, chunk -> raft.sendToLeader(new PeerMessage.SeatReports(chunk)));
     }
 
     private static String name(Command.Removal target) {
@@ -98,15 +98,15 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
 
     @Override
     public void reassign(List<Command.Assignment> assignments) {
-        inParts(assignments, part -> propose(new Command.Assign(part), part.size()));
+        sendInChunks(assignments, chunk -> propose(new Command.Assign(chunk), chunk.size()));
     }
 
     /** Only if the cluster has the level: a fault of the network must not end the way back of an upgrade. */
     @Override
     public void moveSeats(List<Command.SeatMove> moves) {
-        inParts(moves, part -> {
+        sendInChunks(moves, chunk -> {
             if (raft.read(MembershipState::level).includes(FormatLevel.LEVEL_8)) {
-                propose(new Command.MoveSeats(part), part.size());
+                propose(new Command.MoveSeats(chunk), chunk.size());
             }
         });
     }
@@ -120,85 +120,86 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     }
 
     @Override
-    public void ask(List<PeerMessage.ProbeRequest> questions) {
-        inParts(questions, part -> {
-            askOthers(part);
-            successors.run(succession -> succession.onSilent(part));
+    public void requestProbes(List<PeerMessage.ProbeRequest> questions) {
+        sendInChunks(questions, chunk -> {
+            sendProbeRequests(chunk);
+            successors.run(succession -> succession.onSilent(chunk));
         });
     }
 
-    private void askOthers(List<PeerMessage.ProbeRequest> questions) {
+    private void sendProbeRequests(List<PeerMessage.ProbeRequest> questions) {
         PeerMessage.ProbeRequests asked = new PeerMessage.ProbeRequests(nodeId, questions);
-        note(asked);
-        raft.tellOthers(asked);
+        recordMissed(asked);
+        raft.sendToOthers(asked);
     }
 
     @Override
-    public void disconnected(Map<PeerMessage.ProbeRequest, Availability> members) {
-        FailureDetector here = detector;
-        if (here != null) {
-            successors.run(succession -> inParts(succession.onDisconnected(members, here::replaceable), part -> {
-                askOthers(part);
-                part.forEach(
-                        one -> missed.found(one.incarnation(), members.getOrDefault(one, Availability.DISCONNECTED)));
-            }));
+    public void onDisconnected(Map<PeerMessage.ProbeRequest, Availability> members) {
+        FailureDetector current = detector;
+        if (current != null) {
+            successors.run(succession ->
+                    sendInChunks(succession.onDisconnected(members, current::onReplaceable), chunk -> {
+                        sendProbeRequests(chunk);
+                        chunk.forEach(one ->
+                                missed.found(one.incarnation(), members.getOrDefault(one, Availability.DISCONNECTED)));
+                    }));
         }
     }
 
     @Override
-    public void probed(Map<Long, Availability> answers) {
+    public void onAvailability(Map<Long, Availability> answers) {
         sender.execute(() -> answers.forEach(missed::found));
     }
 
     @Override
-    public void answer(String asker, List<PeerMessage.ProbeResult> findings) {
-        if (asker.equals(LeaderLoop.RETURNS)) {
-            leaderDuty.found(findings);
+    public void sendProbeResults(String requester, List<PeerMessage.ProbeResult> findings) {
+        if (requester.equals(LeaderLoop.REJOIN_REQUESTER)) {
+            leaderLoop.onProbeResults(findings);
             return;
         }
 
-        inParts(findings, part -> raft.tell(asker, new PeerMessage.ProbeResults(nodeId, part)));
+        sendInChunks(findings, chunk -> raft.sendTo(requester, new PeerMessage.ProbeResults(nodeId, chunk)));
     }
 
     @Override
-    public void beat(long nonce, Map<GroupKey, Integer> missing) {
+    public void onBeat(long nonce, Map<GroupKey, Integer> missing) {
         sender.execute(() -> {
-            raft.turned(Part.MONITOR, tick);
-            raft.tellLeader(new PeerMessage.NodeReport(
+            raft.recordLoopIteration(Subsystem.MONITOR, tick);
+            raft.sendToLeader(new PeerMessage.NodeReport(
                     new Command.Beat(nodeId, bootId, nonce, raft.read(MembershipState::appliedIndex)), missing));
         });
     }
 
-    private <T> void inParts(List<T> items, Consumer<List<T>> send) {
-        for (int from = 0; from < items.size(); from += ITEMS) {
-            List<T> part = List.copyOf(items.subList(from, Math.min(items.size(), from + ITEMS)));
-            sender.execute(() -> send.accept(part));
+    private <T> void sendInChunks(List<T> items, Consumer<List<T>> send) {
+        for (int from = 0; from < items.size(); from += MAX_ITEMS_PER_MESSAGE) {
+            List<T> chunk = List.copyOf(items.subList(from, Math.min(items.size(), from + MAX_ITEMS_PER_MESSAGE)));
+            sender.execute(() -> send.accept(chunk));
         }
     }
 
     // ---- messages of other nodes
 
     /** Called on any thread. */
-    public void hear(PeerMessage message) {
+    public void onMessage(PeerMessage message) {
         switch (message) {
-            case PeerMessage.NodeReport report -> leaderDuty.heard(report);
-            case PeerMessage.Suspicions suspicions -> leaderDuty.suspected(suspicions.targets());
-            case PeerMessage.SeatReports seats -> leaderDuty.voted(seats.reports());
+            case PeerMessage.NodeReport report -> leaderLoop.onReport(report);
+            case PeerMessage.Suspicions suspicions -> leaderLoop.onSuspected(suspicions.targets());
+            case PeerMessage.SeatReports seats -> leaderLoop.onSeatReports(seats.reports());
             case PeerMessage.ProbeRequests questions -> {
-                note(questions);
+                recordMissed(questions);
                 probe(questions);
             }
             case PeerMessage.ProbeResults findings -> {
-                FailureDetector here = detector;
-                if (here != null) {
-                    here.probed(findings.by(), findings.results());
+                FailureDetector current = detector;
+                if (current != null) {
+                    current.onProbeResults(findings.by(), findings.results());
                 }
             }
         }
     }
 
     /** Records the questions for the log and the page. */
-    private void note(PeerMessage.ProbeRequests questions) {
+    private void recordMissed(PeerMessage.ProbeRequests questions) {
         raft.read(state -> {
             missed.asked(questions, state, System.nanoTime());
             return questions;
@@ -206,8 +207,8 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     }
 
     private void probe(PeerMessage.ProbeRequests questions) {
-        FailureDetector here = detector;
-        if (here == null) {
+        FailureDetector current = detector;
+        if (current == null) {
             return;
         }
         List<MonitoredMember> members = raft.read(state -> questions.requests().stream()
@@ -219,7 +220,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
                                 .withFingerprint(state.fingerprint(question.group(), member)))
                         .stream())
                 .toList());
-        members.forEach(member -> here.probe(member, questions.requester()));
+        members.forEach(member -> current.probe(member, questions.requester()));
     }
 
     @Override

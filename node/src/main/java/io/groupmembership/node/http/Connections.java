@@ -1,6 +1,6 @@
 package io.groupmembership.node.http;
 
-import io.groupmembership.node.OpenFiles;
+import io.groupmembership.node.OpenFileLimit;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.tls.NativeTls;
 import io.groupmembership.node.tls.NodeTls;
@@ -64,8 +64,8 @@ public final class Connections {
         this.slowReaders = slowReaders;
         this.tls = tls;
         this.adminPort = identity.self().adminPort();
-        this.clients =
-                new Port(Math.min(MAX_OF_CLIENTS, OpenFiles.ofThisProcess().ofClients()), memory.connections());
+        this.clients = new Port(
+                Math.min(MAX_OF_CLIENTS, OpenFileLimit.ofThisProcess().maxClientConnections()), memory.connections());
         this.nativeTls = tls.reloading().flatMap(NativeTls::ifAvailable);
         this.gate = tls.isOn()
                 ? Optional.of(new HandshakeGate(

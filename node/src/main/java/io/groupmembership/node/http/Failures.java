@@ -1,7 +1,7 @@
 package io.groupmembership.node.http;
 
+import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.FormatLevelException;
-import io.groupmembership.node.raft.replica.FullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
@@ -28,7 +28,7 @@ public final class Failures {
             case UnavailableException e when e.outcomeUnknown() -> Problems.outcomeUnknown(message(e));
             case UnavailableException e -> Problems.unavailable(message(e));
             case OverloadedException e -> Problems.overloaded(message(e));
-            case FullException e -> Problems.full("cluster-full", message(e));
+            case ClusterFullException e -> Problems.full("cluster-full", message(e));
             case FormatLevelException e when e.isUndecided() -> Problems.unavailable(message(e));
             // also for a hold: released callers know this code, and try again later
             case FormatLevelException e -> Problems.conflict("older-node", message(e));

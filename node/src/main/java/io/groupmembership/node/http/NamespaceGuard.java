@@ -53,7 +53,7 @@ record NamespaceGuard(Replica replica, Authority authority, Executor readers) {
 
     private CompletableFuture<Boolean> hasData(String namespace) {
         Function<MembershipState, Boolean> reader = state -> new NamespaceUsageReader(state).hasData(namespace);
-        return replica.readAtOnce(reader)
+        return replica.tryRead(reader)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> CompletableFuture.supplyAsync(() -> replica.read(reader), readers));
     }

@@ -6,7 +6,7 @@ import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.access.OutageRule;
-import io.groupmembership.node.monitor.MemberKeys;
+import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.vertx.core.http.HttpServerRequest;
@@ -26,11 +26,11 @@ public class OutageAccess {
     private static final String ONLY = "the Kubernetes API server can't be reached: until it is back, a member can only"
             + " read its group, and give up its lead and shards";
 
-    private final MemberKeys keys;
+    private final MemberKeyProvider keys;
     private final Replica replica;
     private final AccessAudit audit;
 
-    OutageAccess(MemberKeys keys, Replica replica, AccessAudit audit) {
+    OutageAccess(MemberKeyProvider keys, Replica replica, AccessAudit audit) {
         this.keys = keys;
         this.replica = replica;
         this.audit = audit;
@@ -58,8 +58,8 @@ public class OutageAccess {
     boolean isFromMember(RoutingContext http, Operations.Match match, Attributes wanted) {
         GroupKey group = new GroupKey(wanted.namespace(), match.parameters().getOrDefault("group", ""));
         return authenticProof(http, group)
-                .filter(proof -> replica.readAtOnce(state -> isPresent(state, group, proof))
-                        .orElse(true))
+                .filter(proof ->
+                        replica.tryRead(state -> isPresent(state, group, proof)).orElse(true))
                 .isPresent();
     }
 

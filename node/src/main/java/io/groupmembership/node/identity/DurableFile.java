@@ -11,16 +11,16 @@ import java.nio.file.StandardOpenOption;
 /** Writes that are durable when they return. */
 public final class DurableFile {
     /** The suffix of the temporary file, which an interrupted write leaves behind. */
-    static final String DRAFT = ".new";
+    static final String TEMPORARY_SUFFIX = ".new";
 
     private DurableFile() {}
 
     /** Writes a file atomically. */
     public static void replace(Path file, byte[] content) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + DRAFT);
-        Files.write(draft, content);
-        sync(draft);
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
+        Files.write(temporary, content);
+        sync(temporary);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(file.resolveSibling("."));
     }
 
@@ -31,7 +31,7 @@ public final class DurableFile {
     public static void sync(Path path) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
-            while (!forced(path)) {
+            while (!tryForce(path)) {
                 interrupted |= Thread.interrupted();
             }
         } finally {
@@ -42,7 +42,7 @@ public final class DurableFile {
     }
 
     /** Flushes once; false if the thread was interrupted meanwhile. */
-    private static boolean forced(Path path) throws IOException {
+    private static boolean tryForce(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
             return true;

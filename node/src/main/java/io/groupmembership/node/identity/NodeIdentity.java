@@ -32,9 +32,9 @@ public record NodeIdentity(
         String bind,
         ClusterFile cluster,
         ClusterFile.Node self,
-        Optional<Volume> volume,
+        Optional<VolumeMetadata> volume,
         Optional<VolumeIdentity.Restored> restored) {
-    /** The identity without a {@link Volume}. */
+    /** The identity without a {@link VolumeMetadata}. */
     public static NodeIdentity ofClusterFile(Path dataDirectory, ClusterFile cluster, ClusterFile.Node self) {
         return ofClusterFile(dataDirectory, cluster, self, Optional.empty());
     }
@@ -52,12 +52,13 @@ public record NodeIdentity(
      *
      * @param host the name or address at which others reach this node
      * @param basePort the first of its six ports
-     * @throws IdentityException if it was not formed
+     * @throws InvalidSetupException if it was not formed
      */
-    public static NodeIdentity ofVolume(Path dataDirectory, Volume volume, String host, String bind, int basePort) {
-        Formation formation = volume.formed()
+    public static NodeIdentity ofVolume(
+            Path dataDirectory, VolumeMetadata volume, String host, String bind, int basePort) {
+        ClusterFormation formation = volume.formed()
                 .orElseThrow(() ->
-                        new IdentityException("the volume " + dataDirectory + " does not belong to a cluster yet"));
+                        new InvalidSetupException("the volume " + dataDirectory + " does not belong to a cluster yet"));
         ClusterFile.Node self = NodePorts.ofBase(basePort).of(volume.nodeId(), volume.peerId(), host);
         Optional<RestoreFile> restore = restoreFile(dataDirectory);
         if (restore.isPresent()) {
@@ -70,14 +71,14 @@ public record NodeIdentity(
 
     /** The other founders will call this node at the address that gm restore was given, so no other one will do. */
     private static NodeIdentity ofRestoreFile(
-            Path dataDirectory, Volume volume, String bind, ClusterFile.Node self, RestoreFile restore) {
+            Path dataDirectory, VolumeMetadata volume, String bind, ClusterFile.Node self, RestoreFile restore) {
         ClusterFile.Node planned = restore.cluster().node(restore.nodeId()).orElseThrow();
         if (!planned.peerId().equals(self.peerId())) {
-            throw new IdentityException("the data directory " + dataDirectory + " has the files of gm restore and"
+            throw new InvalidSetupException("the data directory " + dataDirectory + " has the files of gm restore and"
                     + " those of an earlier node: replace the whole directory, instead of copying into it");
         }
         if (!planned.equals(self)) {
-            throw new IdentityException("gm restore made " + dataDirectory + " for a node at "
+            throw new InvalidSetupException("gm restore made " + dataDirectory + " for a node at "
                     + new HostPort(planned.host(), planned.httpPort()) + ", but this node is at "
                     + new HostPort(self.host(), self.httpPort()) + ": set GM_HOST=" + planned.host()
                     + " and GM_BASE_PORT=" + planned.httpPort() + ", or restore again with other addresses");
@@ -94,7 +95,7 @@ public record NodeIdentity(
         }
         RestoreFile restore = read(file, RestoreFile.class, "file");
         ClusterFileCheck.flaw(restore).ifPresent(flaw -> {
-            throw new IdentityException("the file " + file + ": " + flaw + ": run gm restore again");
+            throw new InvalidSetupException("the file " + file + ": " + flaw + ": run gm restore again");
         });
         return Optional.of(restore);
     }
@@ -102,33 +103,35 @@ public record NodeIdentity(
     /**
      * Reads the cluster file and the volume's identity, and compares them.
      *
-     * @throws IdentityException with a message that says what to do
+     * @throws InvalidSetupException with a message that says what to do
      */
     public static NodeIdentity load(String nodeId, Path clusterFile, Path dataDirectory) {
         ClusterFile cluster = read(clusterFile, ClusterFile.class, "cluster file");
         ClusterFileCheck.flaw(cluster).ifPresent(flaw -> {
-            throw new IdentityException("the cluster file " + clusterFile + ": " + flaw);
+            throw new InvalidSetupException("the cluster file " + clusterFile + ": " + flaw);
         });
         ClusterFile.Node self = cluster.node(nodeId)
-                .orElseThrow(() -> new IdentityException("the cluster file " + clusterFile + " has no node " + nodeId));
+                .orElseThrow(
+                        () -> new InvalidSetupException("the cluster file " + clusterFile + " has no node " + nodeId));
         Path identityFile = dataDirectory.resolve(VolumeIdentity.FILE_NAME);
         if (!Files.exists(identityFile)) {
-            throw new IdentityException("the data directory " + dataDirectory + " has no " + VolumeIdentity.FILE_NAME
+            throw new InvalidSetupException("the data directory " + dataDirectory + " has no "
+                    + VolumeIdentity.FILE_NAME
                     + ": it is empty or not a node's. A node that lost its volume must not return as the same peer:"
                     + " restore the directory, or replace the node with a new peer: gm nodes replace " + nodeId);
         }
         VolumeIdentity volume = read(identityFile, VolumeIdentity.class, "volume identity");
         if (volume.format() != VolumeIdentity.FORMAT) {
-            throw new IdentityException("the data directory " + dataDirectory + " has format " + volume.format()
+            throw new InvalidSetupException("the data directory " + dataDirectory + " has format " + volume.format()
                     + ", but this node reads format " + VolumeIdentity.FORMAT);
         }
         if (!volume.clusterId().equals(cluster.clusterId())) {
-            throw new IdentityException("the data directory " + dataDirectory + " belongs to cluster "
+            throw new InvalidSetupException("the data directory " + dataDirectory + " belongs to cluster "
                     + volume.clusterId() + ", but the cluster file " + clusterFile + " says " + cluster.clusterId()
                     + ": point the node at its own data directory");
         }
         if (!volume.nodeId().equals(nodeId) || !volume.peerId().equals(self.peerId())) {
-            throw new IdentityException("the data directory " + dataDirectory + " belongs to " + volume.peerId()
+            throw new InvalidSetupException("the data directory " + dataDirectory + " belongs to " + volume.peerId()
                     + ", but this node is " + self.peerId() + ": point the node at its own data directory");
         }
         return ofClusterFile(dataDirectory, cluster, self, Optional.ofNullable(volume.restored()));
@@ -139,22 +142,27 @@ public record NodeIdentity(
     }
 
     public UUID groupId() {
-        return Formation.groupId(clusterId(), recoveryEpoch());
+        return ClusterFormation.groupId(clusterId(), recoveryEpoch());
     }
 
     /** The forced recovery that began the current epoch, if this volume was the survivor. */
-    public Optional<Recovery> ownRecovery() {
-        return volume.flatMap(Volume::lastRecovery).filter(recovery -> recovery.recoveryEpoch() == recoveryEpoch());
+    public Optional<RecoveryRecord> ownRecovery() {
+        return volume.flatMap(VolumeMetadata::lastRecovery)
+                .filter(recovery -> recovery.recoveryEpoch() == recoveryEpoch());
     }
 
     /** The number of forced recoveries of the cluster. */
     public long recoveryEpoch() {
-        return volume.flatMap(Volume::formed).map(Formation::recoveryEpoch).orElse(0L);
+        return volume.flatMap(VolumeMetadata::formed)
+                .map(ClusterFormation::recoveryEpoch)
+                .orElse(0L);
     }
 
     /** The number of peers that the configuration must have reached once before clients are served. */
     public int minimumPeers() {
-        return volume.flatMap(Volume::formed).map(Formation::minimumPeers).orElse(1);
+        return volume.flatMap(VolumeMetadata::formed)
+                .map(ClusterFormation::minimumPeers)
+                .orElse(1);
     }
 
     /**
@@ -176,10 +184,10 @@ public record NodeIdentity(
         } catch (JsonProcessingException e) {
             String line =
                     e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
-            throw new IdentityException(
+            throw new InvalidSetupException(
                     "the " + what + " " + file + " can't be read: " + line + e.getOriginalMessage());
         } catch (IOException e) {
-            throw new IdentityException("the " + what + " " + file + " can't be read: " + e.getMessage());
+            throw new InvalidSetupException("the " + what + " " + file + " can't be read: " + e.getMessage());
         }
     }
 }

@@ -27,7 +27,7 @@ public final class SecretsFile {
      * Reads the file. Without one the secret is derived from the cluster's id: heartbeats are then protected against
      * damage and misdelivery, but not against anyone who knows the id.
      *
-     * @throws IdentityException if the file can't be read or is invalid
+     * @throws InvalidSetupException if the file can't be read or is invalid
      */
     public static ClusterSecrets read(Optional<Path> file, UUID clusterId) {
         if (file.isEmpty()) {
@@ -37,9 +37,9 @@ public final class SecretsFile {
         try {
             return parse(file.get());
         } catch (IOException e) {
-            throw new IdentityException("gm.secrets-file " + file.get() + ": " + UnreadableFile.reason(e));
+            throw new InvalidSetupException("gm.secrets-file " + file.get() + ": " + UnreadableFile.reason(e));
         } catch (IllegalArgumentException e) {
-            throw new IdentityException("gm.secrets-file " + file.get() + ": " + e.getMessage());
+            throw new InvalidSetupException("gm.secrets-file " + file.get() + ": " + e.getMessage());
         }
     }
 

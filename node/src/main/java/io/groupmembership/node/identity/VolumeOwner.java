@@ -8,20 +8,20 @@ import java.util.UUID;
 
 /** The node and the cluster that a data directory belongs to, read without the node's settings. */
 public record VolumeOwner(String nodeId, UUID clusterId, String clusterName) {
-    /** @throws IdentityException if the directory belongs to no cluster */
+    /** @throws InvalidSetupException if the directory belongs to no cluster */
     public static VolumeOwner read(Path dataDirectory) {
-        Path volumeFile = dataDirectory.resolve(Volume.FILE_NAME);
+        Path volumeFile = dataDirectory.resolve(VolumeMetadata.FILE_NAME);
         if (Files.exists(volumeFile)) {
-            Volume volume = NodeIdentity.read(volumeFile, Volume.class, "volume identity");
-            Formation formation = volume.formed()
-                    .orElseThrow(() ->
-                            new IdentityException("the volume " + dataDirectory + " does not belong to a cluster yet"));
+            VolumeMetadata volume = NodeIdentity.read(volumeFile, VolumeMetadata.class, "volume identity");
+            ClusterFormation formation = volume.formed()
+                    .orElseThrow(() -> new InvalidSetupException(
+                            "the volume " + dataDirectory + " does not belong to a cluster yet"));
             return new VolumeOwner(volume.nodeId(), UUID.fromString(formation.clusterId()), formation.clusterName());
         }
         Path identityFile = dataDirectory.resolve(VolumeIdentity.FILE_NAME);
         if (!Files.exists(identityFile)) {
-            throw new IdentityException(dataDirectory + " is not a node's data directory: it has neither "
-                    + Volume.FILE_NAME + " nor " + VolumeIdentity.FILE_NAME);
+            throw new InvalidSetupException(dataDirectory + " is not a node's data directory: it has neither "
+                    + VolumeMetadata.FILE_NAME + " nor " + VolumeIdentity.FILE_NAME);
         }
         VolumeIdentity identity = NodeIdentity.read(identityFile, VolumeIdentity.class, "volume identity");
         // only the cluster file has the name, and gm up keeps that file beside the data directories

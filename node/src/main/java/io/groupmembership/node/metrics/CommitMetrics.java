@@ -1,7 +1,7 @@
 package io.groupmembership.node.metrics;
 
 import io.groupmembership.node.raft.RaftNode;
-import io.groupmembership.node.raft.commit.GroupCommit.CommitFigures;
+import io.groupmembership.node.raft.commit.GroupCommit.CommitStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -22,29 +22,29 @@ class CommitMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        FunctionCounter.builder("gm.commit.batches", raft, from -> read(from, CommitFigures::batches))
+        FunctionCounter.builder("gm.commit.batches", raft, from -> read(from, CommitStats::batches))
                 .description("Log entries that this node proposed, including empty ones for reads")
                 .register(registry);
-        FunctionCounter.builder("gm.commit.requests", raft, from -> read(from, CommitFigures::requests))
+        FunctionCounter.builder("gm.commit.requests", raft, from -> read(from, CommitStats::requests))
                 .description("Requests in these log entries")
                 .register(registry);
         FunctionTimer.builder(
                         "gm.commit",
                         raft,
-                        from -> (long) read(from, CommitFigures::answered),
-                        from -> read(from, CommitFigures::answeredNanos),
+                        from -> (long) read(from, CommitStats::answered),
+                        from -> read(from, CommitStats::answeredNanos),
                         TimeUnit.NANOSECONDS)
                 .description("The time until this node's log entries were committed or failed")
                 .register(registry);
-        Gauge.builder("gm.commit.queued", raft, from -> read(from, CommitFigures::queued))
+        Gauge.builder("gm.commit.queued", raft, from -> read(from, CommitStats::queued))
                 .description("Requests waiting for a batch")
                 .register(registry);
-        Gauge.builder("gm.commit.under.way", raft, from -> read(from, CommitFigures::underWay))
+        Gauge.builder("gm.commit.under.way", raft, from -> read(from, CommitStats::inFlight))
                 .description("Batches waiting for an answer")
                 .register(registry);
     }
 
-    private static double read(RaftNode raft, ToDoubleFunction<CommitFigures> figure) {
-        return raft.commitFigures().map(figure::applyAsDouble).orElse(0.0);
+    private static double read(RaftNode raft, ToDoubleFunction<CommitStats> value) {
+        return raft.commitStats().map(value::applyAsDouble).orElse(0.0);
     }
 }

@@ -25,20 +25,20 @@ class DiskMetrics implements MeterBinder {
         gauge(registry, "gm.disk.size", "The size of the node's volume", FileStore::getTotalSpace);
     }
 
-    private interface Figure {
+    private interface Measurement {
         long of(FileStore store) throws IOException;
     }
 
-    private void gauge(MeterRegistry registry, String name, String description, Figure figure) {
-        Gauge.builder(name, directory, from -> read(from, figure))
+    private void gauge(MeterRegistry registry, String name, String description, Measurement value) {
+        Gauge.builder(name, directory, from -> read(from, value))
                 .description(description)
                 .baseUnit("bytes")
                 .register(registry);
     }
 
-    private static double read(Path directory, Figure figure) {
+    private static double read(Path directory, Measurement value) {
         try {
-            return figure.of(Files.getFileStore(directory));
+            return value.of(Files.getFileStore(directory));
         } catch (IOException e) {
             return Double.NaN;
         }

@@ -1,6 +1,6 @@
 package io.groupmembership.node.metrics;
 
-import io.groupmembership.node.NodeProcess;
+import io.groupmembership.node.NodeLifecycle;
 import io.groupmembership.node.monitor.HeartbeatDetector;
 import io.groupmembership.node.monitor.MonitorStats;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -13,9 +13,9 @@ import java.util.function.ToDoubleFunction;
 /** Metrics of the failure detector; zero until it runs. */
 @Singleton
 class HeartbeatMetrics implements MeterBinder {
-    private final NodeProcess node;
+    private final NodeLifecycle node;
 
-    HeartbeatMetrics(NodeProcess node) {
+    HeartbeatMetrics(NodeLifecycle node) {
         this.node = node;
     }
 
@@ -42,7 +42,7 @@ class HeartbeatMetrics implements MeterBinder {
                 "1 if this node may renew the leases of its members",
                 stats -> stats.holdsLease() ? 1 : 0);
         gauge(registry, "gm.heartbeat.tcp.members", "Agents whose heartbeats use TCP", MonitorStats::carriedByTcp);
-        gauge(registry, "gm.heartbeat.tcp.connections", "Connections for heartbeats", MonitorStats::openLines);
+        gauge(registry, "gm.heartbeat.tcp.connections", "Connections for heartbeats", MonitorStats::agentConnections);
         Gauge.builder("gm.heartbeat.lag", node, from -> read(from, MonitorStats::maxLoopLagMillis) / 1_000)
                 .description("The longest recent delay of a ping")
                 .baseUnit("seconds")
@@ -50,20 +50,20 @@ class HeartbeatMetrics implements MeterBinder {
     }
 
     private void counter(
-            MeterRegistry registry, String name, String description, ToDoubleFunction<MonitorStats> figure) {
-        FunctionCounter.builder(name, node, from -> read(from, figure))
+            MeterRegistry registry, String name, String description, ToDoubleFunction<MonitorStats> value) {
+        FunctionCounter.builder(name, node, from -> read(from, value))
                 .description(description)
                 .register(registry);
     }
 
-    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<MonitorStats> figure) {
-        Gauge.builder(name, node, from -> read(from, figure))
+    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<MonitorStats> value) {
+        Gauge.builder(name, node, from -> read(from, value))
                 .description(description)
                 .register(registry);
     }
 
-    private static double read(NodeProcess node, ToDoubleFunction<MonitorStats> figure) {
+    private static double read(NodeLifecycle node, ToDoubleFunction<MonitorStats> value) {
         HeartbeatDetector detector = node.detector();
-        return detector == null ? 0 : figure.applyAsDouble(detector.stats());
+        return detector == null ? 0 : value.applyAsDouble(detector.stats());
     }
 }

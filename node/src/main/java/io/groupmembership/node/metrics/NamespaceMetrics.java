@@ -78,13 +78,13 @@ class NamespaceMetrics implements MeterBinder {
                 .orElse(0);
     }
 
-    private static List<MultiGauge.Row<?>> rows(List<Usage> namespaces, Function<Usage, Map<String, Long>> figures) {
+    private static List<MultiGauge.Row<?>> rows(List<Usage> namespaces, Function<Usage, Map<String, Long>> values) {
         List<MultiGauge.Row<?>> rows = new ArrayList<>();
         for (Usage namespace : namespaces) {
             // not "namespace", which Prometheus sets to that of the node's pod
             Tags tags = Tags.of("name", namespace.namespace());
-            figures.apply(namespace)
-                    .forEach((limit, figure) -> rows.add(MultiGauge.Row.of(tags.and("limit", limit), figure)));
+            values.apply(namespace)
+                    .forEach((limit, value) -> rows.add(MultiGauge.Row.of(tags.and("limit", limit), value)));
         }
         return rows;
     }

@@ -4,7 +4,7 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.groups.EncodedBodies;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.raft.progress.Part;
+import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.watch.WatchStats;
@@ -43,32 +43,32 @@ class NodeMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        ofState(registry, "gm.groups", "Groups of the cluster", MembershipState::groupCount);
-        ofState(registry, "gm.members", "Members of the cluster", MembershipState::memberCount);
-        ofState(registry, "gm.members.monitored", "Members that this node monitors", this::monitored);
-        ofRaft(
+        stateGauge(registry, "gm.groups", "Groups of the cluster", MembershipState::groupCount);
+        stateGauge(registry, "gm.members", "Members of the cluster", MembershipState::memberCount);
+        stateGauge(registry, "gm.members.monitored", "Members that this node monitors", this::monitored);
+        raftGauge(
                 registry,
                 "gm.raft.term",
                 "The Raft term",
                 status -> status.state().term());
-        ofRaft(
+        raftGauge(
                 registry,
                 "gm.raft.commit.index",
                 "The last entry known to be committed",
                 status -> status.state().commitIndex());
-        ofRaft(
+        raftGauge(
                 registry,
                 "gm.raft.applied.index",
                 "The last applied entry",
                 status -> status.state().appliedIndex());
-        ofRaft(
+        raftGauge(
                 registry,
                 "gm.nodes",
                 "Nodes of the cluster",
                 status -> status.state().peers().size());
-        ofRaft(registry, "gm.nodes.live", "Live nodes of the cluster", this::live);
-        ofRaft(registry, "gm.raft.is.leader", "1 if this node leads, else 0", status -> status.isLeader() ? 1 : 0);
-        for (Part part : Part.values()) {
+        raftGauge(registry, "gm.nodes.live", "Live nodes of the cluster", this::live);
+        raftGauge(registry, "gm.raft.is.leader", "1 if this node leads, else 0", status -> status.isLeader() ? 1 : 0);
+        for (Subsystem part : Subsystem.values()) {
             Gauge.builder("gm.node.stalled", replica, from -> stalledSeconds(from.status(), part))
                     .description("How long this part has had work and made no progress; 0 for the first 5 s")
                     .baseUnit("seconds")
@@ -76,8 +76,9 @@ class NodeMetrics implements MeterBinder {
                     .register(registry);
         }
         for (String name : RaftState.Limit.NAMES) {
-            ofLimit(registry, "gm.limit.used", "How much of this limit the cluster uses", name, RaftState.Limit::used);
-            ofLimit(registry, "gm.limit.max", "The limit; what exceeds it is refused", name, RaftState.Limit::max);
+            limitGauge(
+                    registry, "gm.limit.used", "How much of this limit the cluster uses", name, RaftState.Limit::used);
+            limitGauge(registry, "gm.limit.max", "The limit; what exceeds it is refused", name, RaftState.Limit::max);
         }
         Gauge.builder("gm.watchers", watches, WatchStats::watchers)
                 .description("Streams of changes that this node serves")
@@ -92,19 +93,19 @@ class NodeMetrics implements MeterBinder {
                 .register(registry);
     }
 
-    private void ofLimit(
+    private void limitGauge(
             MeterRegistry registry,
             String name,
             String description,
             String limit,
-            ToDoubleFunction<RaftState.Limit> figure) {
+            ToDoubleFunction<RaftState.Limit> value) {
         Gauge.builder(
                         name,
                         replica,
                         from -> Stream.ofNullable(from.status().state().limits())
                                 .flatMap(List::stream)
                                 .filter(one -> one.name().equals(limit))
-                                .mapToDouble(figure)
+                                .mapToDouble(value)
                                 .findFirst()
                                 .orElse(Double.NaN))
                 .description(description)
@@ -112,7 +113,7 @@ class NodeMetrics implements MeterBinder {
                 .register(registry);
     }
 
-    private static double stalledSeconds(RaftStatus status, Part part) {
+    private static double stalledSeconds(RaftStatus status, Subsystem part) {
         RaftState.Stall stall = status.state().stall();
         return stall != null && stall.part().equals(part.word()) ? stall.millis() / 1_000.0 : 0;
     }
@@ -132,20 +133,21 @@ class NodeMetrics implements MeterBinder {
         return state.node(identity.self().nodeId()).map(NodeRecord::members).orElse(0);
     }
 
-    private void ofState(
-            MeterRegistry registry, String name, String description, ToDoubleFunction<MembershipState> figure) {
-        Gauge.builder(name, replica, from -> from.read(figure::applyAsDouble))
+    private void stateGauge(
+            MeterRegistry registry, String name, String description, ToDoubleFunction<MembershipState> value) {
+        Gauge.builder(name, replica, from -> from.read(value::applyAsDouble))
                 .description(description)
                 .register(registry);
     }
 
-    private void ofRaft(MeterRegistry registry, String name, String description, ToDoubleFunction<RaftStatus> figure) {
-        Gauge.builder(name, replica, from -> figure.applyAsDouble(from.status()))
+    private void raftGauge(
+            MeterRegistry registry, String name, String description, ToDoubleFunction<RaftStatus> value) {
+        Gauge.builder(name, replica, from -> value.applyAsDouble(from.status()))
                 .description(description)
                 .register(registry);
     }
 
-    private void counter(MeterRegistry registry, String name, String description, ToDoubleFunction<WatchStats> figure) {
-        FunctionCounter.builder(name, watches, figure).description(description).register(registry);
+    private void counter(MeterRegistry registry, String name, String description, ToDoubleFunction<WatchStats> value) {
+        FunctionCounter.builder(name, watches, value).description(description).register(registry);
     }
 }

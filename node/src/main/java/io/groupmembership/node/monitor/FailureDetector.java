@@ -36,29 +36,29 @@ public interface FailureDetector extends AutoCloseable {
     void retainOnly(Collection<MonitoredMember> members);
 
     /** Sets the number of the group's view, which each ping to its members contains. */
-    void viewChanged(GroupKey group, long view);
+    void onViewChanged(GroupKey group, long view);
 
     /** Sets the position at which the own state of these members has last changed, which pings contain too. */
-    void concerned(Set<Long> incarnations, long position);
+    void onOwnStateChanged(Set<Long> incarnations, long position);
 
     /** Sets the fingerprint of a member's own state, which pings contain too. An idle member is told at once. */
-    void changed(long incarnation, long fingerprint);
+    void onFingerprintChanged(long incarnation, long fingerprint);
 
-    void policyChanged(GroupKey group, GroupPolicy policy);
+    void onPolicyChanged(GroupKey group, GroupPolicy policy);
 
-    void nodesAre(List<NodeRecord> live);
+    void setLiveNodes(List<NodeRecord> live);
 
     /** A beat of this node was committed and applied, with everything before it. */
-    void ticked(long nonce);
+    void onBeatApplied(long nonce);
 
     /** Another node asks whether this one reaches a member. Dropped if there are too many questions at once. */
-    void probe(MonitoredMember member, String asker);
+    void probe(MonitoredMember member, String requester);
 
     /** Another node's answer to such a question from this node. Dropped if there are too many at once. */
-    void probed(String by, List<PeerMessage.ProbeResult> findings);
+    void onProbeResults(String by, List<PeerMessage.ProbeResult> findings);
 
     /** This stalled member holds work that another one could do. Dropped if there are too many at once. */
-    void replaceable(long incarnation);
+    void onReplaceable(long incarnation);
 
     /** The detector's metrics, as of the last pass of its loop. */
     MonitorStats stats();

@@ -51,16 +51,16 @@ import java.util.random.RandomGenerator;
 public final class HeartbeatDetector implements FailureDetector {
     private static final Logger LOG = System.getLogger(HeartbeatDetector.class.getName());
 
-    private static final int OPEN_CONNECTIONS = 1_024;
-    private static final int OPEN_LINES = 16_384;
+    private static final int MAX_PROBE_CONNECTIONS = 1_024;
+    private static final int MAX_AGENT_CONNECTIONS = 16_384;
     private static final int CHANGES_PER_PASS = 4_096;
 
     /** The acks of one pass must fit into the buffer of the socket, for which many systems grant only 208 KiB. */
-    private static final int TURNS_PER_PASS = 128;
+    private static final int TIMERS_PER_PASS = 128;
 
     private static final int DATAGRAMS_PER_PASS = 16_384;
-    private static final int ASKED_PER_PASS = 1_024;
-    private static final int MAX_ASKED = 65_536;
+    private static final int PROBES_PER_PASS = 1_024;
+    private static final int MAX_QUEUED_PROBES = 65_536;
 
     /** How late the loop may see what does not wake it up, such as a resolved name. */
     private static final long IDLE_MILLIS = 100;
@@ -72,7 +72,7 @@ public final class HeartbeatDetector implements FailureDetector {
     private static final int TICKS_PER_MESSAGE = 6;
 
     private static final long HALF_LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(ClusterTiming.NODE_LEASE_MILLIS / 2);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * A detector's node and cluster settings.
@@ -80,57 +80,58 @@ public final class HeartbeatDetector implements FailureDetector {
      * @param clock nanoseconds; it must keep running while the machine is suspended
      * @param networks the networks that members without an agent may be in
      */
-    public record Setting(
-            String nodeId, ClusterTiming timing, MemberKeys keys, LongSupplier clock, ProbeNetworks networks) {}
+    public record Settings(
+            String nodeId, ClusterTiming timing, MemberKeyProvider keys, LongSupplier clock, ProbeNetworks networks) {}
 
     /** Values that tests replace: the phases, the resolution of names, and the limits for both kinds of connections. */
-    record Tuning(RandomGenerator random, HostResolver.Lookup lookup, int openConnections, int openLines) {
-        static Tuning usual() {
+    record Tuning(
+            RandomGenerator random, HostResolver.Lookup lookup, int maxProbeConnections, int maxAgentConnections) {
+        static Tuning defaults() {
             return new Tuning(
                     new SplittableRandom(new SecureRandom().nextLong()),
                     InetAddress::getAllByName,
-                    OPEN_CONNECTIONS,
-                    Math.min(OPEN_LINES, halfOfTheDescriptors()));
+                    MAX_PROBE_CONNECTIONS,
+                    Math.min(MAX_AGENT_CONNECTIONS, halfOfTheDescriptors()));
         }
 
         /** The other half is for the log, the other nodes and the clients. */
         private static int halfOfTheDescriptors() {
             return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                     ? (int) Math.min(Integer.MAX_VALUE, system.getMaxFileDescriptorCount() / 2)
-                    : OPEN_LINES;
+                    : MAX_AGENT_CONNECTIONS;
         }
     }
 
-    private record Asked(MonitoredMember member, String by) {}
+    private record QueuedProbe(MonitoredMember member, String by) {}
 
-    private record Found(PeerMessage.ProbeResult finding, String by) {}
+    private record QueuedResult(PeerMessage.ProbeResult finding, String by) {}
 
     private final MonitorListener listener;
     private final LongSupplier clock;
     private final long beatNanos;
     private final RandomGenerator random;
     private final PendingChanges pending = new PendingChanges();
-    private final Queue<Asked> asked = new ArrayBlockingQueue<>(MAX_ASKED);
-    private final Queue<Found> found = new ArrayBlockingQueue<>(MAX_ASKED);
-    private final Queue<Long> replaceable = new ArrayBlockingQueue<>(ASKED_PER_PASS);
+    private final Queue<QueuedProbe> probeRequests = new ArrayBlockingQueue<>(MAX_QUEUED_PROBES);
+    private final Queue<QueuedResult> probeResults = new ArrayBlockingQueue<>(MAX_QUEUED_PROBES);
+    private final Queue<Long> replaceable = new ArrayBlockingQueue<>(PROBES_PER_PASS);
     private final UdpSocket udp;
-    private final TcpConnections lines;
+    private final AgentConnections agentConnections;
     private final Selector selector;
     private final SelectionKey acks;
     private final InetSocketAddress localAddress;
     private final HostResolver hosts;
-    private final ConnectionProbes connections;
-    private final Timers timers;
-    private final Heartbeats heartbeats;
-    private final Probing probing;
-    private final TakenChanges changes;
-    private final LoopMeter meter;
+    private final AgentlessProber agentlessProber;
+    private final TimerQueue timers;
+    private final MonitorDriver driver;
+    private final OnDemandProber prober;
+    private final ChangeApplier changes;
+    private final LoopCounters counters;
     private final Consumer<SelectionKey> onReady;
     private final Thread thread;
     private final Datagram in = new Datagram();
 
     private boolean workLeft;
-    private boolean heard;
+    private boolean receivedDatagram;
     private long nextBeatNanos;
     private long tickEndNanos;
     private int ticksSinceMessage;
@@ -144,50 +145,52 @@ public final class HeartbeatDetector implements FailureDetector {
 
     private HeartbeatDetector(
             UdpSocket udp,
-            TcpConnections lines,
+            AgentConnections agentConnections,
             Selector selector,
             MonitorListener listener,
-            Setting setting,
+            Settings settings,
             Tuning tuning)
             throws IOException {
         this.udp = udp;
-        this.lines = lines;
+        this.agentConnections = agentConnections;
         this.selector = selector;
         this.listener = listener;
-        clock = setting.clock();
+        clock = settings.clock();
         random = tuning.random();
         // slightly more often than the leader's ticks, so that each tick has a beat of this node
-        beatNanos = TimeUnit.MILLISECONDS.toNanos(setting.timing().tickMillis() * 9 / 10);
+        beatNanos = TimeUnit.MILLISECONDS.toNanos(settings.timing().tickMillis() * 9 / 10);
         nextBeatNanos = clock.getAsLong();
 
         localAddress = udp.localAddress();
         acks = udp.register(selector);
         hosts = new HostResolver(tuning.lookup());
-        meter = new LoopMeter(clock.getAsLong());
-        timers = new Timers();
-        connections = new ConnectionProbes(selector, tuning.openConnections(), clock, meter, setting.networks());
+        counters = new LoopCounters(clock.getAsLong());
+        timers = new TimerQueue();
+        agentlessProber =
+                new AgentlessProber(selector, tuning.maxProbeConnections(), clock, counters, settings.networks());
         ViewNumbers groups = new ViewNumbers();
-        Wire wire = new Wire(clock, udp, lines, connections, hosts, meter, setting.keys());
-        heartbeats = new Heartbeats(
-                wire,
+        LoopContext context =
+                new LoopContext(clock, udp, agentConnections, agentlessProber, hosts, counters, settings.keys());
+        driver = new MonitorDriver(
+                context,
                 groups,
                 timers,
-                setting.nodeId(),
+                settings.nodeId(),
                 actions -> new NodeMonitor(
-                        setting.nodeId(),
-                        setting.timing(),
+                        settings.nodeId(),
+                        settings.timing(),
                         NodeMonitor.LeaseFactory.DEFAULT,
                         actions,
                         // random, because otherwise the members of a batch would always be pinged in one burst
                         member -> random.nextLong(member.intervalNanos())));
-        probing = new Probing(wire, timers);
-        changes = new TakenChanges(heartbeats.monitor(), groups, heartbeats.concerns);
+        prober = new OnDemandProber(context, timers);
+        changes = new ChangeApplier(driver.monitor(), groups, driver.lastChanges);
         onReady = key -> {
             if (!key.equals(acks)) {
-                connections.ready(key);
+                agentlessProber.onReady(key);
             }
         };
-        published = snapshot(true);
+        published = collectStats(true);
         thread = Thread.ofPlatform().name("monitor").daemon().unstarted(this::run);
     }
 
@@ -198,18 +201,24 @@ public final class HeartbeatDetector implements FailureDetector {
      *     only members of its own family
      * @throws IOException if it can't bind that address
      */
-    public static HeartbeatDetector open(InetSocketAddress udpAddress, MonitorListener listener, Setting setting)
+    public static HeartbeatDetector open(InetSocketAddress udpAddress, MonitorListener listener, Settings settings)
             throws IOException {
-        return open(udpAddress, listener, setting, Tuning.usual());
+        return open(udpAddress, listener, settings, Tuning.defaults());
     }
 
     static HeartbeatDetector open(
-            InetSocketAddress udpAddress, MonitorListener listener, Setting setting, Tuning tuning) throws IOException {
+            InetSocketAddress udpAddress, MonitorListener listener, Settings settings, Tuning tuning)
+            throws IOException {
         UdpSocket udp = new UdpSocket(udpAddress);
         HeartbeatDetector detector;
         try {
             detector = new HeartbeatDetector(
-                    udp, new TcpConnections(tuning.openLines()), Selector.open(), listener, setting, tuning);
+                    udp,
+                    new AgentConnections(tuning.maxAgentConnections()),
+                    Selector.open(),
+                    listener,
+                    settings,
+                    tuning);
         } catch (IOException | RuntimeException e) {
             udp.close();
             throw e;
@@ -241,53 +250,53 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     @Override
-    public void viewChanged(GroupKey group, long view) {
-        pending.viewChanged(group, view);
+    public void onViewChanged(GroupKey group, long view) {
+        pending.onViewChanged(group, view);
     }
 
     @Override
-    public void concerned(Set<Long> incarnations, long position) {
-        pending.concerned(incarnations, position);
+    public void onOwnStateChanged(Set<Long> incarnations, long position) {
+        pending.onOwnStateChanged(incarnations, position);
     }
 
     @Override
-    public void changed(long incarnation, long fingerprint) {
-        pending.changed(incarnation, fingerprint);
+    public void onFingerprintChanged(long incarnation, long fingerprint) {
+        pending.onFingerprintChanged(incarnation, fingerprint);
         wake();
     }
 
     @Override
-    public void policyChanged(GroupKey group, GroupPolicy policy) {
-        pending.policyChanged(group, policy);
+    public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
+        pending.onPolicyChanged(group, policy);
         wake();
     }
 
     @Override
-    public void nodesAre(List<NodeRecord> live) {
-        pending.nodesAre(live);
+    public void setLiveNodes(List<NodeRecord> live) {
+        pending.setLiveNodes(live);
     }
 
     @Override
-    public void ticked(long nonce) {
-        pending.ticked(nonce);
+    public void onBeatApplied(long nonce) {
+        pending.onBeatApplied(nonce);
     }
 
     @Override
-    public void probe(MonitoredMember member, String asker) {
-        boolean _ = asked.offer(new Asked(member, asker));
+    public void probe(MonitoredMember member, String requester) {
+        boolean _ = probeRequests.offer(new QueuedProbe(member, requester));
         wake();
     }
 
     @Override
-    public void probed(String by, List<PeerMessage.ProbeResult> findings) {
+    public void onProbeResults(String by, List<PeerMessage.ProbeResult> findings) {
         findings.forEach(finding -> {
-            boolean _ = found.offer(new Found(finding, by));
+            boolean _ = probeResults.offer(new QueuedResult(finding, by));
         });
         wake();
     }
 
     @Override
-    public void replaceable(long incarnation) {
+    public void onReplaceable(long incarnation) {
         boolean _ = replaceable.offer(incarnation);
     }
 
@@ -317,9 +326,9 @@ public final class HeartbeatDetector implements FailureDetector {
             return;
         }
         try {
-            if (!thread.join(CLOSE_LIMIT)) {
+            if (!thread.join(CLOSE_TIMEOUT)) {
                 // only a listener that breaks its contract can take this long
-                LOG.log(Level.WARNING, "The monitor''s loop did not end within {0} and is interrupted", CLOSE_LIMIT);
+                LOG.log(Level.WARNING, "The monitor''s loop did not end within {0} and is interrupted", CLOSE_TIMEOUT);
                 thread.interrupt();
             }
         } catch (InterruptedException e) {
@@ -329,23 +338,23 @@ public final class HeartbeatDetector implements FailureDetector {
 
     private void run() {
         try (udp;
-                lines;
+                agentConnections;
                 selector;
                 hosts;
-                connections) {
+                agentlessProber) {
             while (!closing) {
                 try {
                     pass();
                 } catch (IOException | RuntimeException e) {
-                    failed("a pass of the monitor's loop", e);
-                    LockSupport.parkNanos(Timers.TICK_NANOS);
+                    logFailure("a pass of the monitor's loop", e);
+                    LockSupport.parkNanos(TimerQueue.TICK_NANOS);
                 }
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "A socket of the monitor did not close", e);
         } finally {
             pending.close();
-            published = snapshot(false);
+            published = collectStats(false);
         }
     }
 
@@ -353,32 +362,34 @@ public final class HeartbeatDetector implements FailureDetector {
         if (workLeft) {
             selector.selectNow(onReady);
         } else {
-            rest();
+            awaitWork();
         }
         // one time for the whole pass: all that has arrived by now is read before any member is judged
         long nowNanos = clock.getAsLong();
-        if (connections.open() > 0) {
+        if (agentlessProber.openCount() > 0) {
             selector.selectNow(onReady);
         }
-        meter.advance(nowNanos);
-        hosts.deliver(nowNanos);
+        counters.advance(nowNanos);
+        hosts.applyResults(nowNanos);
         boolean acksLeft = readDatagrams();
-        boolean linesLeft = lines.readAll();
-        heartbeats.setUnread(acksLeft || linesLeft);
+        boolean tcpLeft = agentConnections.readAll();
+        driver.setUnreadAcks(acksLeft || tcpLeft);
         boolean changesLeft = changes.apply(pending, CHANGES_PER_PASS, clock);
-        boolean askedLeft = hearOthers(nowNanos);
-        boolean turnsLeft = timers.takeTurns(TURNS_PER_PASS, nowNanos);
-        connections.startWaiting();
-        workLeft = acksLeft || linesLeft || changesLeft || turnsLeft || askedLeft;
-        tell(nowNanos);
-        published = snapshot(true);
+        boolean probesLeft = drainQueues(nowNanos);
+        boolean timersLeft = timers.runDue(TIMERS_PER_PASS, nowNanos);
+        agentlessProber.startWaiting();
+        workLeft = acksLeft || tcpLeft || changesLeft || timersLeft || probesLeft;
+        notifyListener(nowNanos);
+        published = collectStats(true);
     }
 
-    private void rest() throws IOException {
+    private void awaitWork() throws IOException {
         // connections are checked in each tick; a flood of datagrams must not wake the loop more often than that
-        boolean hasNoConnections = lines.open() + connections.open() + connections.waiting() == 0;
-        boolean untilDue = timers.areFew() && !heard && hasNoConnections;
-        int skippedTicks = !timers.areFew() && timers.areRoutine() && hasNoConnections ? Timers.ROUTINE_TICKS - 1 : 0;
+        boolean hasNoConnections =
+                agentConnections.openCount() + agentlessProber.openCount() + agentlessProber.waitingCount() == 0;
+        boolean untilDue = timers.areFew() && !receivedDatagram && hasNoConnections;
+        int skippedTicks =
+                !timers.areFew() && timers.areRoutine() && hasNoConnections ? TimerQueue.ROUTINE_TICKS - 1 : 0;
         sleepsLong = timers.areFew() || skippedTicks > 0;
 
         int interest = untilDue ? SelectionKey.OP_READ : 0;
@@ -387,7 +398,7 @@ public final class HeartbeatDetector implements FailureDetector {
         }
         long untilNanos = untilDue
                 ? timers.nextNanos()
-                : Timers.tickEndNanos(clock.getAsLong()) + skippedTicks * Timers.TICK_NANOS;
+                : TimerQueue.tickEndNanos(clock.getAsLong()) + skippedTicks * TimerQueue.TICK_NANOS;
         if (sleepsLong && beating) {
             untilNanos = Math.min(untilNanos, nextBeatNanos);
         }
@@ -400,41 +411,40 @@ public final class HeartbeatDetector implements FailureDetector {
 
     /** Returns whether there may be more. No member counts as silent until all of them are read. */
     private boolean readDatagrams() throws IOException {
-        heard = false;
+        receivedDatagram = false;
         for (int read = 0; read < DATAGRAMS_PER_PASS; read++) {
             if (!udp.receive(in)) {
                 return false;
             }
-            heard = true;
+            receivedDatagram = true;
             if (!in.isWellFormed()) {
-                meter.malformed++;
+                counters.malformed++;
                 continue;
             }
             switch (in.type()) {
-                case ACK -> heartbeats.acked(in);
-                case PROBE_ANSWER -> probing.answered(in);
-                case PING, CONFIRMATION, PROBE -> meter.malformed++;
+                case ACK -> driver.onAck(in);
+                case PROBE_ANSWER -> prober.onAnswer(in);
+                case PING, CONFIRMATION, PROBE -> counters.malformed++;
             }
         }
         return true;
     }
 
-    private boolean hearOthers(long nowNanos) {
+    private boolean drainQueues(long nowNanos) {
         for (Long member = replaceable.poll(); member != null; member = replaceable.poll()) {
-            heartbeats.monitor().markReplaceable(member, nowNanos);
+            driver.monitor().markReplaceable(member, nowNanos);
         }
-        for (int done = 0; done < ASKED_PER_PASS; done++) {
-            Asked question = asked.poll();
-            Found finding = found.poll();
-            if (question == null && finding == null) {
+        for (int done = 0; done < PROBES_PER_PASS; done++) {
+            QueuedProbe request = probeRequests.poll();
+            QueuedResult finding = probeResults.poll();
+            if (request == null && finding == null) {
                 return false;
             }
-            if (question != null) {
-                probing.begin(question.member(), question.by(), nowNanos);
+            if (request != null) {
+                prober.begin(request.member(), request.by(), nowNanos);
             }
             if (finding != null) {
-                heartbeats
-                        .monitor()
+                driver.monitor()
                         .onProbeResult(
                                 finding.finding().incarnation(),
                                 finding.finding().assignmentEpoch(),
@@ -446,49 +456,49 @@ public final class HeartbeatDetector implements FailureDetector {
         return true;
     }
 
-    private void tell(long nowNanos) {
+    private void notifyListener(long nowNanos) {
         try {
-            heartbeats.tellOfSeats(listener);
-            probing.tellOfAvailability(listener);
+            driver.flushSeatReports(listener);
+            prober.flushAvailability(listener);
             boolean beats = beating && nowNanos - nextBeatNanos >= 0;
-            if (Timers.tickEndNanos(nowNanos) != tickEndNanos) {
-                tickEndNanos = Timers.tickEndNanos(nowNanos);
+            if (TimerQueue.tickEndNanos(nowNanos) != tickEndNanos) {
+                tickEndNanos = TimerQueue.tickEndNanos(nowNanos);
                 ticksSinceMessage++;
             }
             if (beats || timers.areFew() || ticksSinceMessage >= TICKS_PER_MESSAGE) {
                 ticksSinceMessage = 0;
-                heartbeats.tell(listener);
-                probing.tell(listener);
+                driver.flushReports(listener);
+                prober.flushResults(listener);
             }
             if (beats) {
                 nextBeatNanos = nowNanos + beatNanos;
                 long nonce = random.nextLong();
-                heartbeats.monitor().onBeatSent(nonce, nowNanos);
-                listener.beat(nonce, heartbeats.monitor().missingByGroup());
+                driver.monitor().onBeatSent(nonce, nowNanos);
+                listener.onBeat(nonce, driver.monitor().missingByGroup());
             }
         } catch (RuntimeException e) {
-            failed("The listener of the monitor", e);
+            logFailure("The listener of the monitor", e);
         }
     }
 
-    private void failed(String what, Exception e) {
-        meter.loopFailures++;
+    private void logFailure(String what, Exception e) {
+        counters.loopFailures++;
         // log the 1st, 2nd, 4th, 8th...: a failure in every pass must not fill the disk
-        if (Long.bitCount(meter.loopFailures) == 1) {
+        if (Long.bitCount(counters.loopFailures) == 1) {
             LOG.log(Level.ERROR, what + " failed with an exception; the loop continues", e);
         }
     }
 
-    private MonitorStats snapshot(boolean running) {
-        return meter.stats(
-                heartbeats.size(),
-                heartbeats.carriedByTcp(),
-                lines.open(),
-                connections.open(),
-                connections.waiting(),
+    private MonitorStats collectStats(boolean running) {
+        return counters.stats(
+                driver.size(),
+                driver.carriedByTcp(),
+                agentConnections.openCount(),
+                agentlessProber.openCount(),
+                agentlessProber.waitingCount(),
                 hosts.failures(),
-                heartbeats.monitor().isLeaseHeld(clock.getAsLong()),
-                !heartbeats.monitor().isLeaseHeld(clock.getAsLong() + HALF_LEASE_NANOS),
+                driver.monitor().isLeaseHeld(clock.getAsLong()),
+                !driver.monitor().isLeaseHeld(clock.getAsLong() + HALF_LEASE_NANOS),
                 running);
     }
 }

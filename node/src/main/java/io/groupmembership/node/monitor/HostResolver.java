@@ -47,7 +47,7 @@ final class HostResolver implements Closeable {
         private int members;
         private boolean lookedUp;
         private long lookedUpNanos;
-        private boolean underWay;
+        private boolean inFlight;
 
         private Host(String name, boolean literal) {
             this.name = name;
@@ -72,11 +72,11 @@ final class HostResolver implements Closeable {
         }
     }
 
-    private record Found(Host host, List<InetAddress> addresses, String problem) {}
+    private record LookupResult(Host host, List<InetAddress> addresses, String problem) {}
 
     private final Lookup lookup;
     private final Map<String, Host> names = new HashMap<>();
-    private final ConcurrentLinkedQueue<Found> found = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<LookupResult> results = new ConcurrentLinkedQueue<>();
     private final ThreadPoolExecutor threads;
     private long failures;
 
@@ -132,32 +132,32 @@ final class HostResolver implements Closeable {
      */
     void refresh(Host host, long nowNanos) {
         boolean fresh = host.lookedUp && nowNanos - host.lookedUpNanos < FRESH_NANOS;
-        if (host.literal || host.underWay || fresh) {
+        if (host.literal || host.inFlight || fresh) {
             return;
         }
-        host.underWay = true;
-        threads.execute(() -> found.add(lookUp(host)));
+        host.inFlight = true;
+        threads.execute(() -> results.add(lookUp(host)));
     }
 
-    private Found lookUp(Host host) {
+    private LookupResult lookUp(Host host) {
         try {
             InetAddress[] addresses = lookup.addressesOf(host.name);
             return addresses.length > 0
-                    ? new Found(
+                    ? new LookupResult(
                             host, Arrays.stream(addresses).limit(MAX_ADDRESSES).toList(), "")
-                    : new Found(host, List.of(), "host has no address");
+                    : new LookupResult(host, List.of(), "host has no address");
         } catch (UnknownHostException e) {
-            return new Found(host, List.of(), "host name can't be resolved");
+            return new LookupResult(host, List.of(), "host name can't be resolved");
         } catch (RuntimeException e) {
-            return new Found(host, List.of(), "host name can't be resolved: " + e.getMessage());
+            return new LookupResult(host, List.of(), "host name can't be resolved: " + e.getMessage());
         }
     }
 
     /** Applies the results of finished lookups. */
-    void deliver(long nowNanos) {
-        for (Found result = found.poll(); result != null; result = found.poll()) {
+    void applyResults(long nowNanos) {
+        for (LookupResult result = results.poll(); result != null; result = results.poll()) {
             Host host = result.host;
-            host.underWay = false;
+            host.inFlight = false;
             host.lookedUp = true;
             host.lookedUpNanos = nowNanos;
             if (!result.addresses.isEmpty()) {

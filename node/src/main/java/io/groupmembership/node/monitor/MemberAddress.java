@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A member's current address. Used only on the event loop. */
 final class MemberAddress {
-    final ProbeAddress address;
+    final ProbeAddress configured;
     private @Nullable InetSocketAddress target;
     private int failed;
-    private boolean proven;
+    private boolean answered;
 
-    private MemberAddress(ProbeAddress address) {
-        this.address = address;
+    private MemberAddress(ProbeAddress configured) {
+        this.configured = configured;
     }
 
     static MemberAddress of(MonitoredMember member, HostResolver hosts, long nowNanos) {
@@ -31,7 +31,7 @@ final class MemberAddress {
     }
 
     Host host() {
-        return address.host();
+        return configured.host();
     }
 
     /** The address to ping; empty if the host is not resolved. It stays the same while the host has it. */
@@ -44,25 +44,25 @@ final class MemberAddress {
         if (known != null && all.contains(known.getAddress())) {
             return Optional.of(known);
         }
-        proven = false;
-        return Optional.of(goTo(all.getFirst()));
+        answered = false;
+        return Optional.of(switchTo(all.getFirst()));
     }
 
-    private InetSocketAddress goTo(InetAddress ip) {
-        InetSocketAddress next = new InetSocketAddress(ip, address.port());
+    private InetSocketAddress switchTo(InetAddress ip) {
+        InetSocketAddress next = new InetSocketAddress(ip, configured.port());
         target = next;
         return next;
     }
 
     /** The member has answered at this address. */
-    void answered() {
+    void onAnswer() {
         failed = 0;
-        proven = true;
+        answered = true;
     }
 
     /** Whether the member has answered at this address, or at another current address of the host. */
-    boolean isProven() {
-        return proven;
+    boolean hasAnswered() {
+        return answered;
     }
 
     /**
@@ -77,7 +77,7 @@ final class MemberAddress {
         }
         InetSocketAddress known = target;
         int at = known == null ? -1 : all.indexOf(known.getAddress());
-        goTo(all.get((at + 1) % all.size()));
+        switchTo(all.get((at + 1) % all.size()));
         failed = (failed + 1) % all.size();
         return failed > 0;
     }

@@ -13,10 +13,10 @@ import java.util.Map;
  */
 public interface MonitorListener {
     /** These members are gone. Never empty; repeated every second or interval until the state has changed. */
-    void suspected(List<Command.Removal> targets);
+    void onSuspected(List<Command.Removal> targets);
 
     /** What seats know about members that have three. Never empty; repeated until the state has changed. */
-    void seats(List<PeerMessage.SeatReport> reports);
+    void onSeatReports(List<PeerMessage.SeatReport> reports);
 
     /** These members need another monitor, or this one with a new epoch. */
     void reassign(List<Command.Assignment> assignments);
@@ -25,16 +25,16 @@ public interface MonitorListener {
     void moveSeats(List<Command.SeatMove> moves);
 
     /** These members miss their heartbeats: can other nodes reach them? */
-    void ask(List<PeerMessage.ProbeRequest> questions);
+    void requestProbes(List<PeerMessage.ProbeRequest> questions);
 
     /** These members answer, but their agents can't use the API. Repeated in each round. */
-    default void disconnected(Map<PeerMessage.ProbeRequest, Availability> members) {}
+    default void onDisconnected(Map<PeerMessage.ProbeRequest, Availability> members) {}
 
     /** By incarnation, the results of this node's own probes, and of others that have found a member disconnected. */
-    default void probed(Map<Long, Availability> answers) {}
+    default void onAvailability(Map<Long, Availability> answers) {}
 
     /** This node's answers to another node's questions. */
-    void answer(String asker, List<PeerMessage.ProbeResult> findings);
+    void sendProbeResults(String requester, List<PeerMessage.ProbeResult> findings);
 
     /**
      * The loop is alive; called every tick.
@@ -43,5 +43,5 @@ public interface MonitorListener {
      *     time of this call
      * @param missing the number of members of each group that miss their heartbeats but are not suspected yet
      */
-    void beat(long nonce, Map<GroupKey, Integer> missing);
+    void onBeat(long nonce, Map<GroupKey, Integer> missing);
 }

@@ -5,7 +5,7 @@ package io.groupmembership.node.monitor;
  *
  * @param monitored members that are monitored now
  * @param carriedByTcp members with a lease whose newest ack came over TCP
- * @param openLines connections for heartbeats, open or being opened
+ * @param agentConnections connections for heartbeats, open or being opened
  * @param pingsSent pings, connects and requests sent
  * @param acksReceived valid answers
  * @param misses pings that members did not answer
@@ -31,7 +31,7 @@ package io.groupmembership.node.monitor;
 public record MonitorStats(
         int monitored,
         int carriedByTcp,
-        int openLines,
+        int agentConnections,
         long pingsSent,
         long acksReceived,
         long misses,

@@ -25,16 +25,16 @@ final class PendingChanges {
     /**
      * The changes since the last call.
      *
-     * @param onlyThese whether to drop every incarnation that is not in {@code wishes}
-     * @param wishes by incarnation; empty for members to drop
+     * @param replacesAll whether to drop every incarnation that is not in {@code updates}
+     * @param updates by incarnation; empty for members to drop
      * @param fingerprints by incarnation; they count before the wishes, whose own fingerprints are never older
      * @param policies the new policies of groups
      * @param nonces the nonces of this node's own applied beats, which count after all of the wishes
      * @param liveNodes all live nodes
      */
     record Changes(
-            boolean onlyThese,
-            Map<Long, Optional<MonitoredMember>> wishes,
+            boolean replacesAll,
+            Map<Long, Optional<MonitoredMember>> updates,
             Map<Long, Long> fingerprints,
             Map<GroupKey, Long> views,
             Map<GroupKey, GroupPolicy> policies,
@@ -46,29 +46,29 @@ final class PendingChanges {
     private static final int MAX_NONCES = 64;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private boolean onlyThese;
-    private Map<Long, Optional<MonitoredMember>> wishes = new LinkedHashMap<>();
+    private boolean replacesAll;
+    private Map<Long, Optional<MonitoredMember>> updates = new LinkedHashMap<>();
     private Map<Long, Long> fingerprints = new LinkedHashMap<>();
     private Map<GroupKey, Long> views = new LinkedHashMap<>();
     private Map<GroupKey, GroupPolicy> policies = new LinkedHashMap<>();
     private List<Long> nonces = new ArrayList<>();
     private List<NodeRecord> liveNodes = List.of();
-    private final LastChangeIndex concerns = new LastChangeIndex();
+    private final LastChangeIndex lastChanges = new LastChangeIndex();
     private boolean closed;
 
     void monitor(MonitoredMember member) {
-        wish(member.incarnation(), Optional.of(member));
+        putUpdate(member.incarnation(), Optional.of(member));
     }
 
     void forget(long incarnation) {
-        wish(incarnation, Optional.empty());
+        putUpdate(incarnation, Optional.empty());
     }
 
-    private void wish(long incarnation, Optional<MonitoredMember> wish) {
+    private void putUpdate(long incarnation, Optional<MonitoredMember> update) {
         lock.lock();
         try {
             if (!closed) {
-                wishes.put(incarnation, wish);
+                updates.put(incarnation, update);
             }
         } finally {
             lock.unlock();
@@ -84,8 +84,8 @@ final class PendingChanges {
         lock.lock();
         try {
             if (!closed) {
-                onlyThese = true;
-                wishes = retained;
+                replacesAll = true;
+                updates = retained;
                 views = new LinkedHashMap<>();
                 policies = new LinkedHashMap<>();
             }
@@ -94,7 +94,7 @@ final class PendingChanges {
         }
     }
 
-    void viewChanged(GroupKey group, long view) {
+    void onViewChanged(GroupKey group, long view) {
         lock.lock();
         try {
             if (!closed) {
@@ -105,37 +105,38 @@ final class PendingChanges {
         }
     }
 
-    void concerned(Set<Long> incarnations, long position) {
+    void onOwnStateChanged(Set<Long> incarnations, long position) {
         lock.lock();
         try {
-            incarnations.forEach(incarnation -> concerns.add(incarnation, position));
+            incarnations.forEach(incarnation -> lastChanges.add(incarnation, position));
         } finally {
             lock.unlock();
         }
     }
 
-    void changed(long incarnation, long fingerprint) {
+    void onFingerprintChanged(long incarnation, long fingerprint) {
         lock.lock();
         try {
             if (!closed) {
                 fingerprints.put(incarnation, fingerprint);
-                wishes.computeIfPresent(incarnation, (_, wish) -> wish.map(one -> one.withFingerprint(fingerprint)));
+                updates.computeIfPresent(
+                        incarnation, (_, update) -> update.map(one -> one.withFingerprint(fingerprint)));
             }
         } finally {
             lock.unlock();
         }
     }
 
-    void moveConcernsTo(LastChangeIndex ofLoop) {
+    void moveLastChangesTo(LastChangeIndex target) {
         lock.lock();
         try {
-            concerns.drainTo(ofLoop);
+            lastChanges.drainTo(target);
         } finally {
             lock.unlock();
         }
     }
 
-    void policyChanged(GroupKey group, GroupPolicy policy) {
+    void onPolicyChanged(GroupKey group, GroupPolicy policy) {
         lock.lock();
         try {
             if (!closed) {
@@ -147,7 +148,7 @@ final class PendingChanges {
     }
 
     /** A beat of this node was applied. The oldest ones are dropped if the loop does not take them. */
-    void ticked(long nonce) {
+    void onBeatApplied(long nonce) {
         lock.lock();
         try {
             if (!closed) {
@@ -161,7 +162,7 @@ final class PendingChanges {
         }
     }
 
-    void nodesAre(List<NodeRecord> live) {
+    void setLiveNodes(List<NodeRecord> live) {
         lock.lock();
         try {
             liveNodes = live;
@@ -174,18 +175,18 @@ final class PendingChanges {
     Changes take() {
         lock.lock();
         try {
-            if (!onlyThese
-                    && wishes.isEmpty()
+            if (!replacesAll
+                    && updates.isEmpty()
                     && fingerprints.isEmpty()
                     && views.isEmpty()
                     && policies.isEmpty()
                     && nonces.isEmpty()) {
                 return new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), liveNodes);
             }
-            Changes taken = new Changes(onlyThese, wishes, fingerprints, views, policies, nonces, liveNodes);
-            onlyThese = false;
+            Changes taken = new Changes(replacesAll, updates, fingerprints, views, policies, nonces, liveNodes);
+            replacesAll = false;
             fingerprints = new LinkedHashMap<>();
-            wishes = new LinkedHashMap<>();
+            updates = new LinkedHashMap<>();
             views = new LinkedHashMap<>();
             policies = new LinkedHashMap<>();
             nonces = new ArrayList<>();
@@ -200,7 +201,7 @@ final class PendingChanges {
         lock.lock();
         try {
             closed = true;
-            wishes = new LinkedHashMap<>();
+            updates = new LinkedHashMap<>();
             views = new LinkedHashMap<>();
             policies = new LinkedHashMap<>();
         } finally {

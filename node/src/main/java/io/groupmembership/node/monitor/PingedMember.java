@@ -3,7 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitoredMember;
-import io.groupmembership.node.monitor.Timers.Timed;
+import io.groupmembership.node.monitor.TimerQueue.Timer;
 import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.concurrent.TimeUnit;
@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
  * A member that this node monitors: its {@link MemberMonitor}, its address, and the connection to it. Used only on the
  * event loop.
  */
-abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, ConnectedMember {
+abstract sealed class PingedMember extends MemberMonitor permits AgentMember, AgentlessMember {
     private static final long MIN_ROUTINE_PART_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    final Heartbeats heartbeats;
+    final MonitorDriver driver;
     final ViewNumber group;
-    final MemberAddress place;
-    final Timed timer = new Timed() {
+    final MemberAddress address;
+    final Timer timer = new Timer() {
         @Override
-        long take(long nowNanos) {
-            return heartbeats.turn(PingedMember.this, nowNanos);
+        long fire(long nowNanos) {
+            return driver.onTimer(PingedMember.this, nowNanos);
         }
 
         @Override
@@ -33,7 +33,7 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
         }
 
         @Override
-        Timers.Priority priority() {
+        TimerQueue.Priority priority() {
             return PingedMember.this.priority();
         }
     };
@@ -44,25 +44,25 @@ abstract sealed class PingedMember extends MemberMonitor permits LeasedMember, C
             long nowNanos,
             long firstNanos,
             ViewNumber group,
-            MemberAddress place,
-            Heartbeats heartbeats) {
+            MemberAddress address,
+            MonitorDriver driver) {
         super(member, lease, nowNanos, firstNanos);
-        this.heartbeats = heartbeats;
+        this.driver = driver;
         this.group = group;
-        this.place = place;
+        this.address = address;
     }
 
     /** Sends a ping. If that is not possible now, {@link #onSendFailed} reports it. */
     abstract void ping(long sequence);
 
-    abstract boolean isCarriedByTcp();
+    abstract boolean usesTcp();
 
-    Timers.Priority priority() {
-        return missedRounds() > 0 ? Timers.Priority.SILENT : Timers.Priority.NORMAL;
+    TimerQueue.Priority priority() {
+        return missedRounds() > 0 ? TimerQueue.Priority.SILENT : TimerQueue.Priority.NORMAL;
     }
 
     /** Adds evidence that the rules don't have: failures to resolve the name or to connect. */
-    abstract Evidence with(Evidence evidence, String nodeId);
+    abstract Evidence extendEvidence(Evidence evidence, String nodeId);
 
     /** Ends pending attempts. */
     abstract void close();

@@ -34,7 +34,7 @@ final class ViewNumbers {
         }
     }
 
-    void changed(GroupKey name, long view) {
+    void update(GroupKey name, long view) {
         ViewNumber group = groups.get(name);
         if (group != null) {
             group.view = Math.max(group.view, view);

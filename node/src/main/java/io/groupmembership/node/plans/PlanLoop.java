@@ -116,8 +116,8 @@ public abstract sealed class PlanLoop<P> implements StateListener, AutoCloseable
         for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
             answer.run();
         }
-        RaftRole role = raft.standing();
-        long leadingTerm = role.leads() && role.ready() && raft.servesClients() ? role.term() : NO_TERM;
+        RaftRole role = raft.role();
+        long leadingTerm = role.isLeader() && role.ready() && raft.servesClients() ? role.term() : NO_TERM;
         if (leadingTerm != term || leadingTerm == NO_TERM) {
             term = leadingTerm;
             planners.clear();

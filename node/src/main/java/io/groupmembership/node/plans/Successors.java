@@ -50,7 +50,7 @@ public class Successors implements FailoverCoordinator.Log, AutoCloseable {
     public CompletableFuture<Void> beforeHandover(GroupKey group, long incarnation, boolean isByKey) {
         Function<MembershipState, Boolean> mustWait =
                 state -> FailoverCoordinator.needsHandoverCheck(state, group, incarnation);
-        CompletableFuture<Boolean> leads = replica.readAtOnce(mustWait)
+        CompletableFuture<Boolean> leads = replica.tryRead(mustWait)
                 .map(CompletableFuture::completedFuture)
                 // not on this class's thread: the goodbyes of a roll-out would fill its queue
                 .orElseGet(() -> CompletableFuture.supplyAsync(() -> read(mustWait), Thread::startVirtualThread));

@@ -2,7 +2,7 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.raft.ratis.PeerRpc;
+import io.groupmembership.node.raft.ratis.PatchedServerRpc;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.protocol.api.RaftState;
 import java.time.Duration;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes this node's Raft division in the terms of the API. */
 public final class DivisionStatus {
-    private static final Duration SILENT = Duration.ofSeconds(1);
+    private static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(1);
 
     /**
      * How long after its election a leader can't tell which followers are silent: it measures their silence from the
      * start of its term.
      */
-    private static final Duration SETTLED = SILENT.multipliedBy(2);
+    private static final Duration NEW_LEADER_PERIOD = SILENCE_THRESHOLD.multipliedBy(2);
 
     private final NodeIdentity identity;
 
@@ -45,7 +45,7 @@ public final class DivisionStatus {
                 identity.cluster().name(),
                 identity.recoveryEpoch(),
                 identity.self().nodeId(),
-                PeerNames.peer(PeerNames.peer(identity.self())),
+                RaftPeers.peer(RaftPeers.peer(identity.self())),
                 "starting");
         return new RaftStatus(state, Optional.empty(), false);
     }
@@ -62,7 +62,7 @@ public final class DivisionStatus {
             List<String> warnings) {
         DivisionInfo info = division.getInfo();
         Optional<TermIndex> last = lastEntry(division);
-        Optional<String> leader = Optional.ofNullable(info.getLeaderId()).map(PeerNames::nodeId);
+        Optional<String> leader = Optional.ofNullable(info.getLeaderId()).map(RaftPeers::nodeId);
         RaftState state = new RaftState(
                 identity.cluster().clusterId(),
                 identity.recoveryEpoch(),
@@ -82,18 +82,18 @@ public final class DivisionStatus {
                 peers(division.getRaftConf().getPreviousPeers()),
                 silentPeers(division),
                 identity.cluster().name(),
-                PeerNames.peer(PeerNames.peer(identity.self())),
+                RaftPeers.peer(RaftPeers.peer(identity.self())),
                 contents,
                 stall,
                 settlingNodes.isEmpty() ? null : settlingNodes,
                 limits,
                 awaitedPeers.orElse(null),
                 warnings.isEmpty() ? null : warnings);
-        return new RaftStatus(state, leader, standing(division, caughtUp).ready());
+        return new RaftStatus(state, leader, roleOf(division, caughtUp).ready());
     }
 
     /** Costs much less than the whole status. */
-    static RaftRole standing(RaftServer.Division division, boolean caughtUp) {
+    static RaftRole roleOf(RaftServer.Division division, boolean caughtUp) {
         DivisionInfo info = division.getInfo();
         boolean alive = info.isAlive();
         boolean leads = alive && info.isLeader();
@@ -111,16 +111,16 @@ public final class DivisionStatus {
 
     private static List<String> silentPeers(RaftServer.Division division) {
         if (division.getInfo().getLeaderId() == null
-                && division.getRaftServer().getServerRpc() instanceof PeerRpc others) {
-            return others.withoutVote().stream()
+                && division.getRaftServer().getServerRpc() instanceof PatchedServerRpc others) {
+            return others.silentVoters().stream()
                     .map(RaftPeerId::toString)
                     .sorted()
                     .toList();
         }
-        RaftProtos.RoleInfoProto role = role(division);
-        boolean isNew = role.getRoleElapsedTimeMs() < SETTLED.toMillis();
+        RaftProtos.RoleInfoProto role = roleInfo(division);
+        boolean isNew = role.getRoleElapsedTimeMs() < NEW_LEADER_PERIOD.toMillis();
         return followers(role)
-                .filter(follower -> isNew || follower.getLastRpcElapsedTimeMs() >= SILENT.toMillis())
+                .filter(follower -> isNew || follower.getLastRpcElapsedTimeMs() >= SILENCE_THRESHOLD.toMillis())
                 .map(follower -> follower.getId().getId().toStringUtf8())
                 .sorted()
                 .toList();
@@ -132,7 +132,7 @@ public final class DivisionStatus {
                 : peers.stream()
                         .sorted((a, b) ->
                                 a.getId().toString().compareTo(b.getId().toString()))
-                        .map(PeerNames::peer)
+                        .map(RaftPeers::peer)
                         .toList();
     }
 
@@ -166,13 +166,14 @@ public final class DivisionStatus {
      * What a leader knows about a follower.
      *
      * @param silence the time since the leader last heard from it
-     * @param lacks how many committed entries the follower may be missing
+     * @param missingEntries how many committed entries the follower may be missing
      */
-    public record Follower(Duration silence, long lacks) {}
+    public record Follower(Duration silence, long missingEntries) {}
 
     /** By nodeId; empty if the division does not lead, or its followers are changing. */
     static Map<String, Follower> knownFollowers(RaftServer.Division division) {
-        List<RaftProtos.ServerRpcProto> followers = followers(role(division)).toList();
+        List<RaftProtos.ServerRpcProto> followers =
+                followers(roleInfo(division)).toList();
         // both lists have the same order
         long[] matches = division.getInfo().getFollowerMatchIndices();
         if (matches == null || matches.length != followers.size()) {
@@ -183,7 +184,7 @@ public final class DivisionStatus {
         for (int i = 0; i < matches.length; i++) {
             RaftProtos.ServerRpcProto follower = followers.get(i);
             known.merge(
-                    PeerNames.nodeId(RaftPeerId.valueOf(follower.getId().getId())),
+                    RaftPeers.nodeId(RaftPeerId.valueOf(follower.getId().getId())),
                     new Follower(
                             Duration.ofMillis(follower.getLastRpcElapsedTimeMs()), Math.max(0, committed - matches[i])),
                     (one, other) -> one.silence().compareTo(other.silence()) < 0 ? one : other);
@@ -192,7 +193,7 @@ public final class DivisionStatus {
     }
 
     /** Without followers while a leader steps down: Ratis raises its term first, and throws until the role follows. */
-    static RaftProtos.RoleInfoProto role(RaftServer.Division division) {
+    static RaftProtos.RoleInfoProto roleInfo(RaftServer.Division division) {
         try {
             return division.getInfo().getRoleInfoProto();
         } catch (IllegalStateException _) {

@@ -15,16 +15,16 @@ import org.slf4j.LoggerFactory;
  */
 final class FormationGate {
     private static final Logger LOG = LoggerFactory.getLogger(FormationGate.class);
-    private static final String MARK = "cluster.formed";
+    private static final String MARKER_FILE = "cluster.formed";
 
-    private final Path mark;
+    private final Path markerFile;
     private final int minimumPeers;
     private volatile boolean open;
 
     FormationGate(Path dataDirectory, int minimumPeers) {
-        this.mark = dataDirectory.resolve(MARK);
+        this.markerFile = dataDirectory.resolve(MARKER_FILE);
         this.minimumPeers = minimumPeers;
-        this.open = minimumPeers <= 1 || Files.exists(mark);
+        this.open = minimumPeers <= 1 || Files.exists(markerFile);
     }
 
     boolean isOpen() {
@@ -37,18 +37,18 @@ final class FormationGate {
     }
 
     /** Records the size of a configuration that is committed or in progress, without the peers that it replaces. */
-    void see(int peers) {
-        see(peers, minimumPeers);
+    void openIfReached(int peers) {
+        openIfReached(peers, minimumPeers);
     }
 
-    /** @param enough the intended size, which may have been corrected since this node was formed */
-    void see(int peers, int enough) {
-        if (open || peers < enough) {
+    /** @param intendedPeers the intended size, which may have been corrected since this node was formed */
+    void openIfReached(int peers, int intendedPeers) {
+        if (open || peers < intendedPeers) {
             return;
         }
         open = true;
         try {
-            Files.createFile(mark);
+            Files.createFile(markerFile);
         } catch (FileAlreadyExistsException e) {
             LOG.debug("the mark existed already", e);
         } catch (IOException e) {

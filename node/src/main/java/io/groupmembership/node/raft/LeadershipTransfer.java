@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-    private static final Duration STEP_DOWN_LIMIT = Duration.ofSeconds(5);
+    private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private LeadershipTransfer() {}
 
     /** Asks this node's server, the leader, to hand over to a peer, or without one only to step down. */
-    public static CompletableFuture<RaftClientReply> to(
-            @Nullable RaftPeerId target, RaftServer server, RaftServer.Division division, Duration limit)
+    public static CompletableFuture<RaftClientReply> transferTo(
+            @Nullable RaftPeerId target, RaftServer server, RaftServer.Division division, Duration timeout)
             throws IOException {
         return server.transferLeadershipAsync(new TransferLeadershipRequest(
                 ClientId.randomId(),
@@ -37,30 +37,30 @@ public final class LeadershipTransfer {
                 division.getGroup().getGroupId(),
                 CallId.getAndIncrement(),
                 target,
-                limit.toMillis()));
+                timeout.toMillis()));
     }
 
     /** Lets the others elect a leader. Unlike a transfer, this also works during a change of the configuration. */
     static void stepDown(RaftServer server, RaftServer.Division division) {
         try {
-            var _ = to(null, server, division, STEP_DOWN_LIMIT);
+            var _ = transferTo(null, server, division, STEP_DOWN_TIMEOUT);
         } catch (IOException e) {
             LOG.warn("this node could not step down: {}", e.toString());
         }
     }
 
     /** Hands over to the peer that was heard from last, if there is one; gives up after the limit. */
-    static void away(RaftServer server, RaftServer.Division division, Duration limit) {
-        Optional<RaftPeerId> target = DivisionStatus.followers(DivisionStatus.role(division))
-                .filter(follower -> follower.getLastRpcElapsedTimeMs() < limit.toMillis())
+    static void transferToAnyFollower(RaftServer server, RaftServer.Division division, Duration timeout) {
+        Optional<RaftPeerId> target = DivisionStatus.followers(DivisionStatus.roleInfo(division))
+                .filter(follower -> follower.getLastRpcElapsedTimeMs() < timeout.toMillis())
                 .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
                 .map(follower -> RaftPeerId.valueOf(follower.getId().getId()));
         if (target.isEmpty()) {
             return;
         }
         try {
-            RaftClientReply reply =
-                    to(target.get(), server, division, limit).get(limit.toMillis() + 200, TimeUnit.MILLISECONDS);
+            RaftClientReply reply = transferTo(target.get(), server, division, timeout)
+                    .get(timeout.toMillis() + 200, TimeUnit.MILLISECONDS);
             LOG.debug("leadership was handed to {}: {}", target.get(), reply);
         } catch (IOException | ExecutionException | TimeoutException e) {
             LOG.info("leadership was not handed over: {}", e.toString());

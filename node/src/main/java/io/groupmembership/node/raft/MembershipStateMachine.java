@@ -11,18 +11,18 @@ import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.raft.ratis.AgreedConfiguration;
-import io.groupmembership.node.raft.ratis.CacheEviction;
+import io.groupmembership.node.raft.ratis.CacheEvictionPatch;
 import io.groupmembership.node.raft.ratis.CommitUrgency;
-import io.groupmembership.node.raft.ratis.FirstContact;
+import io.groupmembership.node.raft.ratis.FollowerConfigurationPatch;
+import io.groupmembership.node.raft.ratis.InboundReachability;
 import io.groupmembership.node.raft.ratis.LogPurge;
 import io.groupmembership.node.raft.ratis.TransportHooks;
 import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.storage.DamagedDataException;
 import io.groupmembership.node.raft.storage.RaftVolume;
-import io.groupmembership.node.raft.storage.RaftWrites;
-import io.groupmembership.node.raft.storage.SnapshotTaker;
-import io.groupmembership.node.raft.storage.Snapshots;
+import io.groupmembership.node.raft.storage.SnapshotStorage;
+import io.groupmembership.node.raft.storage.Snapshotter;
+import io.groupmembership.node.raft.storage.StorageFlusher;
 import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.FileInputStream;
@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
  * Connects Ratis with the replicated state: entries in, results out, snapshots to disk and back.
  *
  * <p>The leader decodes a batch before it appends it, because an entry that can't be applied would stop every node that
- * reads it, at each start. Later failures go to {@link Events}, which ends the process: Ratis would keep it running
+ * reads it, at each start. Later failures go to {@link Callbacks}, which ends the process: Ratis would keep it running
  * with a closed division.
  */
 public final class MembershipStateMachine extends BaseStateMachine implements TransportHooks {
@@ -74,36 +74,36 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final String nodeId;
     private final StateHolder holder;
     private final Supplier<FormatSupport> formats;
-    private final Events events;
+    private final Callbacks callbacks;
     private final LongSupplier clockMillis;
-    private final Snapshots storage = new Snapshots();
+    private final SnapshotStorage storage = new SnapshotStorage();
     private final long logBytes;
-    private final SnapshotTaker taker;
+    private final Snapshotter snapshotter;
     private final CommitUrgency urgency = new CommitUrgency(System.nanoTime());
-    private volatile @Nullable RaftWrites writes;
+    private volatile @Nullable StorageFlusher flusher;
 
     /** The node's reactions to Ratis' notifications. */
-    interface Events {
+    interface Callbacks {
         /** The Raft server can't continue. */
-        void broken(String what, @Nullable Throwable cause);
+        void onFatalError(String what, @Nullable Throwable cause);
 
         /** Ratis no longer uses the state machine. */
-        void closed();
+        void onClosed();
 
         boolean isFitToLead();
 
-        FirstContact contact();
+        InboundReachability reachability();
 
         StateSize capacity();
 
         /** There is a new leader, perhaps this node. */
-        void leaderIs(RaftPeerId leader);
+        void onLeaderChanged(RaftPeerId leader);
 
         /** A message from another node has arrived; must return at once. */
-        void told(PeerMessage message);
+        void onPeerMessage(PeerMessage message);
 
         /** A configuration was committed, other than an intermediate one. */
-        void configurationHas(int peers);
+        void onConfigurationCommitted(int peers);
     }
 
     MembershipStateMachine(
@@ -111,19 +111,19 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             long snapshotEntries,
             StateHolder holder,
             Supplier<FormatSupport> formats,
-            Events events,
+            Callbacks callbacks,
             LongSupplier clockMillis) {
         this.clusterId = identity.clusterId();
         this.nodeId = identity.self().nodeId();
         this.logBytes = RaftSettings.logBytes(identity.dataDirectory());
-        this.taker = new SnapshotTaker(
+        this.snapshotter = new Snapshotter(
                 holder,
                 storage,
-                RaftSettings.untilSnapshot(snapshotEntries, nodeId),
-                RaftSettings.untilSnapshot(logBytes, nodeId));
+                RaftSettings.staggeredThreshold(snapshotEntries, nodeId),
+                RaftSettings.staggeredThreshold(logBytes, nodeId));
         this.holder = holder;
         this.formats = formats;
-        this.events = events;
+        this.callbacks = callbacks;
         this.clockMillis = clockMillis;
     }
 
@@ -138,13 +138,13 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     @Override
-    public FirstContact contact() {
-        return events.contact();
+    public InboundReachability reachability() {
+        return callbacks.reachability();
     }
 
     @Override
     public boolean isFitToLead() {
-        return events.isFitToLead();
+        return callbacks.isFitToLead();
     }
 
     static FormatSupport formatSupportOf(RaftServer.Division division) {
@@ -152,7 +152,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     static StateSize capacityOf(RaftServer.Division division) {
-        return ((MembershipStateMachine) division.getStateMachine()).events.capacity();
+        return ((MembershipStateMachine) division.getStateMachine()).callbacks.capacity();
     }
 
     // ---- lifecycle
@@ -163,7 +163,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 .startAndTransition(
                         () -> {
                             super.initialize(server, groupId, newRaftStorage);
-                            writes = new RaftWrites(newRaftStorage);
+                            flusher = new StorageFlusher(newRaftStorage);
                             storage.init(newRaftStorage);
                             load(storage.getLatestSnapshot());
                         },
@@ -173,8 +173,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     /** Another node's snapshot was received, and is about to replace the log. */
     @Override
     public void pause() {
-        complete("the received part of a snapshot", RaftWrites::forceReceived);
-        storage.expectOne();
+        flushOrHalt("the received part of a snapshot", StorageFlusher::flushReceivedChunks);
+        storage.beforeInstall();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -208,7 +208,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 .setLogData(stamped);
         try {
             LogEntry entry = EntryCodec.decode(stamped.toByteArray());
-            urgency.appending(entry.batch(), System.nanoTime());
+            urgency.onAppend(entry.batch(), System.nanoTime());
             return transaction.setStateMachineContext(entry).build();
         } catch (CorruptDataException e) {
             TransactionContext refused = transaction.build();
@@ -226,7 +226,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 : EntryCodec.decode(data.toByteArray());
         List<Result> results = holder.apply(entry, logEntry.getIndex());
         updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
-        taker.applied(data.size());
+        snapshotter.onApplied(data.size());
         // followers have no client to answer
         return CompletableFuture.completedFuture(
                 transaction.getServerRole() == RaftPeerRole.LEADER
@@ -237,16 +237,16 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
-        holder.appliedUpTo(index);
+        holder.advanceAppliedIndex(index);
     }
 
     // ---- messages of other nodes
 
-    /** {@link PeerLink} sends messages as stale reads. */
+    /** {@link PeerMessageSender} sends messages as stale reads. */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
         try {
-            events.told(PeerLink.read(request));
+            callbacks.onPeerMessage(PeerMessageSender.decode(request));
             return CompletableFuture.completedFuture(Message.EMPTY);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -266,7 +266,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             return RaftLog.INVALID_LOG_INDEX;
         }
         boolean stops = getServer().join().getLifeCycleState().isClosingOrClosed();
-        OptionalLong taken = stops ? taker.takeNow(applied) : taker.poll(applied);
+        OptionalLong taken = stops ? snapshotter.takeNow(applied) : snapshotter.poll(applied);
         if (taken.isPresent()) {
             storage.allowCleanup();
             LogPurge.keepAtMost(logBytes, division(getGroupId()), taken.getAsLong());
@@ -283,7 +283,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             TermIndex last = SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file);
             holder.replace(() -> SnapshotCodec.read(in, file.length(), clusterId), last.getIndex());
             setLastAppliedTermIndex(last);
-            taker.startsAfter(last.getIndex());
+            snapshotter.resetAt(last.getIndex());
             LOG.info("loaded the snapshot at entry {} ({} KiB)", last.getIndex(), file.length() >> 10);
         } catch (CorruptDataException e) {
             throw new DamagedDataException(
@@ -294,50 +294,50 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
     // ---- writes that must be durable before others rely on them
 
-    private interface Completion {
-        void of(RaftWrites writes) throws IOException;
+    private interface FlushAction {
+        void run(StorageFlusher flusher) throws IOException;
     }
 
     /** Makes a write durable. Ends the node if that fails, because it would forget what it is about to tell others. */
-    private void complete(String what, Completion completion) {
+    private void flushOrHalt(String what, FlushAction action) {
         try {
-            completion.of(Objects.requireNonNull(writes));
+            action.run(Objects.requireNonNull(flusher));
         } catch (IOException e) {
-            events.broken(what + " can't be saved", e);
+            callbacks.onFatalError(what + " can't be saved", e);
             throw new UncheckedIOException(e);
         }
     }
 
     @Override
     public void beforeVote() {
-        complete("a vote", RaftWrites::forceVote);
+        flushOrHalt("a vote", StorageFlusher::flushVote);
     }
 
     @Override
     public void beforeSnapshotIsConfirmed() {
-        complete("a snapshot", RaftWrites::forceSnapshot);
+        flushOrHalt("a snapshot", StorageFlusher::flushSnapshot);
     }
 
     /** Called before the first entry of a term is appended. */
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId groupMemberId, RaftPeerId newLeaderId) {
-        complete(
+        flushOrHalt(
                 "the new term",
-                written -> written.writeDownTerm(
+                files -> files.saveTerm(
                         division(groupMemberId.getGroupId()).getInfo().getCurrentTerm()));
-        LOG.info("{} leads", PeerNames.nodeId(newLeaderId));
-        events.leaderIs(newLeaderId);
+        LOG.info("{} leads", RaftPeers.nodeId(newLeaderId));
+        callbacks.onLeaderChanged(newLeaderId);
     }
 
     /** At this point Ratis has saved the configuration, or has only logged that it could not. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        complete("the configuration", written -> {
-            written.forceConfiguration(index);
-            AgreedConfiguration.keep(division(getGroupId()), term, index, configuration);
+        flushOrHalt("the configuration", files -> {
+            files.flushConfiguration(index);
+            FollowerConfigurationPatch.restoreIfOutdated(division(getGroupId()), term, index, configuration);
         });
         if (configuration.getOldPeersCount() == 0) {
-            events.configurationHas(configuration.getPeersCount());
+            callbacks.onConfigurationCommitted(configuration.getPeersCount());
         }
     }
 
@@ -349,12 +349,12 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
-        events.broken("the Raft log failed", cause);
+        callbacks.onFatalError("the Raft log failed", cause);
     }
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
-        events.broken("the Raft server shut down", null);
+        callbacks.onFatalError("the Raft server shut down", null);
     }
 
     /**
@@ -364,13 +364,13 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public void close() throws IOException {
         super.close();
-        events.closed();
-        CacheEviction.stop(division(getGroupId()));
+        callbacks.onClosed();
+        CacheEvictionPatch.stop(division(getGroupId()));
     }
 
     @Override
     public void notifyGroupRemove() {
-        events.broken("this node was removed from its group", null);
+        callbacks.onFatalError("this node was removed from its group", null);
     }
 
     /** Nothing to do: Ratis answers the pending requests with an exception. */

@@ -13,22 +13,22 @@ import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.identity.Recovery;
-import io.groupmembership.node.identity.Volume;
-import io.groupmembership.node.raft.budget.Budget;
-import io.groupmembership.node.raft.budget.Capacity;
+import io.groupmembership.node.identity.RecoveryRecord;
+import io.groupmembership.node.identity.VolumeMetadata;
+import io.groupmembership.node.raft.budget.NodeCapacity;
+import io.groupmembership.node.raft.budget.StateBudget;
 import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.commit.GroupCommit;
-import io.groupmembership.node.raft.commit.GroupCommit.CommitFigures;
-import io.groupmembership.node.raft.commit.ReadRounds;
-import io.groupmembership.node.raft.progress.Part;
-import io.groupmembership.node.raft.progress.Watchdog;
-import io.groupmembership.node.raft.ratis.FirstContact;
-import io.groupmembership.node.raft.ratis.Reconnection;
+import io.groupmembership.node.raft.commit.GroupCommit.CommitStats;
+import io.groupmembership.node.raft.commit.ReadIndexRounds;
+import io.groupmembership.node.raft.progress.ProgressWatchdog;
+import io.groupmembership.node.raft.progress.Subsystem;
+import io.groupmembership.node.raft.ratis.ClientReconnector;
+import io.groupmembership.node.raft.ratis.InboundReachability;
+import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.FormatGate;
-import io.groupmembership.node.raft.replica.FullException;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.node.raft.replica.Replica;
@@ -80,47 +80,47 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-    private static final int CLOSE_SECONDS = 5;
-    private static final long CATCH_UP_MILLIS = 100;
+    private static final int CLOSE_TIMEOUT_SECONDS = 5;
+    private static final long RETRY_MILLIS = 100;
     private static final long PROVEN_MILLIS = 1_000;
 
     /**
-     * How many times to look for a leader, every {@link #CATCH_UP_MILLIS} ms. This takes several election timeouts, so
+     * How many times to look for a leader, every {@link #RETRY_MILLIS} ms. This takes several election timeouts, so
      * that an election is not mistaken for a lost majority.
      */
-    private static final int LOOKS_FOR_A_LEADER = 30;
+    private static final int LEADER_POLLS = 30;
 
     /** How many looks in a row must miss a file: one may fall into a rename. */
     private static final int LOOKS_FOR_FILES = 3;
 
     /** How long the answer to a recovery has to reach its caller. */
-    private static final Duration ANSWER_TIME = Duration.ofMillis(300);
+    private static final Duration EXIT_DELAY = Duration.ofMillis(300);
 
     /** A recovery writes a snapshot. Even a full node on a slow disk must be able to finish it. */
-    private static final Duration RECOVERY_LIMIT = Duration.ofMinutes(5);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
 
     private final NodeIdentity identity;
     private final NodeSettings settings;
     private final Optional<ReloadingTls> tls;
-    private final ProcessEnd processEnd;
+    private final ProcessExit processExit;
     private final Function<MembershipState, Long> longestLease;
     private final FormatSupport formats;
     private final StateHolder holder;
-    private final Budget budget;
+    private final StateBudget budget;
     private final RaftGroupId groupId;
     private final RaftPeerId peerId;
-    private final DivisionStatus view;
+    private final DivisionStatus divisionStatus;
     private final FormationGate formation;
-    private final ProvenIncarnation proven;
+    private final CommittedIncarnationFile committedIncarnation;
     private final RaftVolume volume;
-    private final FirstContact contact;
-    private final NodeWarnings warnings;
+    private final InboundReachability reachability;
+    private final SecurityWarnings warnings;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-retries").daemon().factory());
-    private final Watchdog watchdog = new Watchdog();
+    private final ProgressWatchdog watchdog = new ProgressWatchdog();
     private final long leaderOrigin = new SecureRandom().nextLong();
     private final AtomicLong leaderBatches = new AtomicLong();
-    private volatile @Nullable Running running;
+    private volatile @Nullable ServerParts running;
     private volatile Consumer<PeerMessage> hearer = message -> {};
     private volatile boolean stopping;
     private volatile boolean caughtUp;
@@ -143,18 +143,18 @@ public final class RaftNode implements Replica {
     private volatile boolean epochReached;
 
     /** The parts that exist while the server runs. */
-    private record Running(
+    private record ServerParts(
             RaftServer server,
             RaftServer.Division division,
             BatchSender sender,
             GroupCommit commit,
-            PeerLink link,
-            PeerQuestions questions,
-            ReadRounds reads) {}
+            PeerMessageSender link,
+            LogPositionClient positions,
+            ReadIndexRounds reads) {}
 
     /** @param tls TLS for the connections to other nodes; plain text if empty */
-    public RaftNode(NodeIdentity identity, NodeSettings settings, Optional<ReloadingTls> tls, ProcessEnd processEnd) {
-        this(identity, settings, tls, processEnd, MembershipState::longestHeldLeaseMillis);
+    public RaftNode(NodeIdentity identity, NodeSettings settings, Optional<ReloadingTls> tls, ProcessExit processExit) {
+        this(identity, settings, tls, processExit, MembershipState::longestHeldLeaseMillis);
     }
 
     /** @param longestLease in milliseconds; a survivor waits until it has expired */
@@ -162,46 +162,49 @@ public final class RaftNode implements Replica {
             NodeIdentity identity,
             NodeSettings settings,
             Optional<ReloadingTls> tls,
-            ProcessEnd processEnd,
+            ProcessExit processExit,
             Function<MembershipState, Long> longestLease) {
         this.longestLease = longestLease;
         this.tls = tls;
-        this.processEnd = processEnd;
+        this.processExit = processExit;
         this.identity = identity;
         this.settings = settings;
         this.formats = FormatSupport.ofThisRelease(settings.maxFormatLevel());
         this.reportedFormats = formats;
         this.holder = new StateHolder(new MembershipState(identity.clusterId()));
-        this.budget = new Budget(
-                identity.self().nodeId(), Capacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
+        this.budget = new StateBudget(
+                identity.self().nodeId(), NodeCapacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
         this.groupId = RaftGroupId.valueOf(identity.groupId());
         this.peerId = RaftPeerId.valueOf(identity.self().peerId());
-        this.view = new DivisionStatus(identity);
+        this.divisionStatus = new DivisionStatus(identity);
         this.formation = new FormationGate(identity.dataDirectory(), identity.minimumPeers());
-        this.proven = new ProvenIncarnation(identity.dataDirectory());
-        this.volume = new RaftVolume(identity, RaftSettings.storage(identity));
-        this.contact = new FirstContact(HostPort.isAddress(identity.self().host()), System::nanoTime);
-        this.warnings = NodeWarnings.ofThisProcess(settings, identity);
+        this.committedIncarnation = new CommittedIncarnationFile(identity.dataDirectory());
+        this.volume = new RaftVolume(identity, RaftSettings.storageDirectory(identity));
+        this.reachability =
+                new InboundReachability(HostPort.isAddress(identity.self().host()), System::nanoTime);
+        this.warnings = SecurityWarnings.ofThisProcess(settings, identity);
         this.epochReached = identity.recoveryEpoch() == 0;
     }
 
     /** Starts the server. Ends the process if the volume is damaged, or belongs to another peer. */
     public void start() {
-        endInsteadOfRatis();
+        disableRatisExit();
         warnings.refresh();
         warnings.all().forEach(LOG::warn);
         try {
             volume.beforeStart();
             startServer();
             volume.afterStart();
-        } catch (IdentityException e) {
-            processEnd.end(ProcessEnd.EXIT_CONFIGURATION, String.valueOf(e.getMessage()));
+        } catch (InvalidSetupException e) {
+            processExit.exit(ProcessExit.EXIT_CONFIGURATION, String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
-            Optional<String> takenPort = RaftStartFailure.takenPort(e, identity.self());
-            processEnd.end(
-                    takenPort.isPresent() ? ProcessEnd.EXIT_CONFIGURATION : ProcessEnd.EXIT_STORAGE,
+            Optional<String> takenPort = RaftStartFailure.portInUse(e, identity.self());
+            processExit.exit(
+                    takenPort.isPresent() ? ProcessExit.EXIT_CONFIGURATION : ProcessExit.EXIT_STORAGE,
                     takenPort.orElseGet(() -> RaftStartFailure.explain(
-                            e, RaftSettings.storage(identity), identity.self().nodeId())));
+                            e,
+                            RaftSettings.storageDirectory(identity),
+                            identity.self().nodeId())));
         }
     }
 
@@ -209,18 +212,18 @@ public final class RaftNode implements Replica {
      * Prevents a deadlock. If a port is taken, Ratis calls System.exit, which waits for Quarkus to stop, while Quarkus
      * waits for Ratis to start. Ratis also calls it for every uncaught exception; those still end the process.
      */
-    private void endInsteadOfRatis() {
+    private void disableRatisExit() {
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             LOG.error("{} failed; this node is stopping and must be restarted", thread, failure);
-            processEnd.end(ProcessEnd.EXIT_BROKEN, thread.getName() + " failed: " + failure);
+            processExit.exit(ProcessExit.EXIT_BROKEN, thread.getName() + " failed: " + failure);
         });
     }
 
     private void startServer() throws IOException {
         RaftGroup group = RaftGroup.valueOf(
                 groupId,
-                identity.cluster().nodes().stream().map(PeerNames::peer).toList());
+                identity.cluster().nodes().stream().map(RaftPeers::peer).toList());
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(peerId)
                 .setGroup(group)
@@ -232,7 +235,7 @@ public final class RaftNode implements Replica {
                         settings.snapshotEntries(),
                         holder,
                         () -> reportedFormats,
-                        new Events(),
+                        new StateMachineCallbacks(),
                         System::currentTimeMillis))
                 .build();
         server.start();
@@ -242,38 +245,42 @@ public final class RaftNode implements Replica {
         RaftClient client = RaftClient.newBuilder()
                 .setProperties(RaftSettings.client(settings.requestTimeout()))
                 .setParameters(RaftTls.parameters(tls))
-                .setRaftGroup(RaftGroup.valueOf(groupId, PeerNames.peer(identity.self())))
+                .setRaftGroup(RaftGroup.valueOf(groupId, RaftPeers.peer(identity.self())))
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();
-        Reconnection reconnection = new Reconnection(client);
-        BatchSender sender = new BatchSender(division, client, reconnection, scheduler);
+        ClientReconnector reconnector = new ClientReconnector(client);
+        BatchSender sender = new BatchSender(division, client, reconnector, scheduler);
         GroupCommit commit = new GroupCommit(
                 new SecureRandom().nextLong(),
                 new GroupCommit.Limits(
                         settings.queueCapacity(),
-                        Capacity.queueBytes(),
+                        NodeCapacity.queueBytes(),
                         settings.requestTimeout().toNanos()),
                 budget,
                 sender::send,
                 holder::whenApplied);
         commit.start();
-        PeerLink link = new PeerLink(division, client, reconnection, message -> hearer.accept(message));
-        PeerQuestions questions = new PeerQuestions(groupId, tls);
-        ReadRounds reads = new ReadRounds(
-                new DivisionPeers(division, questions), holder::whenApplied, commit::barrier, settings.queueCapacity());
-        running = new Running(server, division, sender, commit, link, questions, reads);
+        PeerMessageSender link =
+                new PeerMessageSender(division, client, reconnector, message -> hearer.accept(message));
+        LogPositionClient positions = new LogPositionClient(groupId, tls);
+        ReadIndexRounds reads = new ReadIndexRounds(
+                new DivisionReadPeers(division, positions),
+                holder::whenApplied,
+                commit::barrier,
+                settings.queueCapacity());
+        running = new ServerParts(server, division, sender, commit, link, positions, reads);
         watchdog.start(division, () -> LeadershipTransfer.stepDown(server, division));
         var _ = scheduler.scheduleWithFixedDelay(
-                new CapacityPoll(division, questions, identity.dataDirectory(), budget, contact),
+                new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability),
                 0,
-                CapacityPoll.PERIOD.toMillis(),
+                CapacityPoller.PERIOD.toMillis(),
                 TimeUnit.MILLISECONDS);
         catchUp(commit);
         var _ = scheduler.scheduleWithFixedDelay(this::note, PROVEN_MILLIS, PROVEN_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void note() {
-        Optional<String> missing = stopping ? Optional.empty() : volume.missing();
+        Optional<String> missing = stopping ? Optional.empty() : volume.findMissingFile();
         looksWithoutFiles = missing.isPresent() ? looksWithoutFiles + 1 : 0;
         if (looksWithoutFiles == LOOKS_FOR_FILES) {
             stopWithoutFiles(missing.orElseThrow());
@@ -282,16 +289,16 @@ public final class RaftNode implements Replica {
             return;
         }
         warnings.refresh();
-        proven.note(holder.read(MembershipState::lastIncarnation));
+        committedIncarnation.saveIfHigher(holder.read(MembershipState::lastIncarnation));
         division().ifPresent(this::noteReached);
     }
 
     /** Acknowledges nothing more. The only node of a cluster stays up, so that its state can be backed up. */
     private void stopWithoutFiles(String missing) {
-        Running now = running;
-        if (now == null || now.division.getRaftConf().getAllPeers().size() > 1) {
-            processEnd.end(
-                    ProcessEnd.EXIT_STORAGE,
+        ServerParts parts = running;
+        if (parts == null || parts.division.getRaftConf().getAllPeers().size() > 1) {
+            processExit.exit(
+                    ProcessExit.EXIT_STORAGE,
                     missing + ", so this node can't keep what it acknowledges. "
                             + RaftVolume.advice(identity.self().nodeId()));
             return;
@@ -304,9 +311,9 @@ public final class RaftNode implements Replica {
                 reason,
                 new HostPort(identity.self().host(), identity.self().adminPort()));
         watchdog.close();
-        now.commit.close();
+        parts.commit.close();
         // not on this thread, which may be one that the server waits for
-        Thread.ofPlatform().name("raft-close").daemon().start(() -> close(now));
+        Thread.ofPlatform().name("raft-close").daemon().start(() -> close(parts));
     }
 
     /** Records how far the log has come. Ratis considers an entry committed only after it was flushed here too. */
@@ -314,7 +321,7 @@ public final class RaftNode implements Replica {
         try {
             RaftStorageMetadata vote =
                     division.getRaftStorage().getMetadataFile().getMetadata();
-            volume.note(
+            volume.saveWatermark(
                     division.getRaftLog().getLastCommittedIndex(),
                     vote.getTerm(),
                     vote.getVotedFor().toString());
@@ -326,15 +333,16 @@ public final class RaftNode implements Replica {
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
     private void catchUp(GroupCommit commit) {
         CompletableFuture<Void> reached = commit.barrier()
-                .thenCompose(_ -> reachEpoch(commit))
-                .thenComposeAsync(_ -> new Founding(identity, this, scheduler).begin(formats), scheduler);
+                .thenCompose(_ -> enterRecoveryEpoch(commit))
+                .thenComposeAsync(
+                        _ -> new InitialFormatLevel(identity, this, scheduler).raiseIfNew(formats), scheduler);
         var _ = reached.whenComplete((_, failure) -> {
             if (failure == null && epochReached) {
-                budget.caughtUp();
+                budget.recordBaseline();
                 caughtUp = true;
             } else if (!stopping) {
                 try {
-                    var _ = scheduler.schedule(() -> catchUp(commit), CATCH_UP_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = scheduler.schedule(() -> catchUp(commit), RETRY_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (RejectedExecutionException e) {
                     LOG.debug("this node is stopping before it has caught up", e);
                 }
@@ -347,12 +355,12 @@ public final class RaftNode implements Replica {
      * believe that they are members until their leases expire. Until then nobody may join, because a joiner could
      * replace such a member.
      */
-    private CompletableFuture<?> reachEpoch(GroupCommit commit) {
+    private CompletableFuture<?> enterRecoveryEpoch(GroupCommit commit) {
         epochReached = holder.read(MembershipState::recoveryEpoch) >= identity.recoveryEpoch();
         if (epochReached || identity.ownRecovery().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        Recovery own = identity.ownRecovery().get();
+        RecoveryRecord own = identity.ownRecovery().get();
         long leaseMillis = holder.read(longestLease);
         LOG.info("waiting {} ms for the longest lease to expire before this cluster continues", leaseMillis);
         return CompletableFuture.runAsync(
@@ -363,7 +371,7 @@ public final class RaftNode implements Replica {
     }
 
     /** The survivor is the only node, so only its own hold counts. */
-    private Command recoverCommand(Recovery own) {
+    private Command recoverCommand(RecoveryRecord own) {
         if (formats.allows(FormatLevel.LEVEL_3)
                 || holder.read(MembershipState::level).includes(FormatLevel.LEVEL_3)) {
             return new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true);
@@ -372,23 +380,23 @@ public final class RaftNode implements Replica {
         return new Command.Recover(own.recoveryEpoch(), 0, false);
     }
 
-    private final class Events implements MembershipStateMachine.Events {
+    private final class StateMachineCallbacks implements MembershipStateMachine.Callbacks {
         @Override
-        public void broken(String what, @Nullable Throwable cause) {
+        public void onFatalError(String what, @Nullable Throwable cause) {
             if (!stopping && running != null) {
-                volume.missing().ifPresent(RaftNode.this::stopWithoutFiles);
+                volume.findMissingFile().ifPresent(RaftNode.this::stopWithoutFiles);
             }
             if (!stopping) {
                 LOG.error("{}; this node is stopping and must be restarted", what, cause);
-                processEnd.end(ProcessEnd.EXIT_BROKEN, what + (cause == null ? "" : ": " + root(cause)));
+                processExit.exit(ProcessExit.EXIT_BROKEN, what + (cause == null ? "" : ": " + rootCause(cause)));
             }
         }
 
         @Override
-        public void closed() {
+        public void onClosed() {
             // a failed start reports its own reason
             if (running != null) {
-                broken("the Raft division closed", null);
+                onFatalError("the Raft division closed", null);
             }
         }
 
@@ -398,8 +406,8 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public FirstContact contact() {
-            return contact;
+        public InboundReachability reachability() {
+            return reachability;
         }
 
         @Override
@@ -408,47 +416,47 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public void told(PeerMessage message) {
+        public void onPeerMessage(PeerMessage message) {
             hearer.accept(message);
         }
 
         @Override
-        public void configurationHas(int peers) {
-            formation.see(peers);
+        public void onConfigurationCommitted(int peers) {
+            formation.openIfReached(peers);
         }
 
         @Override
-        public void leaderIs(RaftPeerId leader) {
-            Running now = running;
-            if (now != null) {
-                now.sender.leaderIs(leader);
+        public void onLeaderChanged(RaftPeerId leader) {
+            ServerParts parts = running;
+            if (parts != null) {
+                parts.sender.onLeaderChanged(leader);
             }
         }
     }
 
     /** The root cause. It says what an operator has to fix, for example a full disk. */
-    private static Throwable root(Throwable failure) {
+    private static Throwable rootCause(Throwable failure) {
         Throwable cause = failure.getCause();
-        return cause == null ? failure : root(cause);
+        return cause == null ? failure : rootCause(cause);
     }
 
     /** Transfers leadership to another node if this one leads, and stops. Waiting requests are refused. */
-    public void stop(Duration limit) {
+    public void stop(Duration timeout) {
         stopping = true;
         watchdog.close();
-        Running now = running;
-        if (now == null || loss.isPresent()) {
+        ServerParts parts = running;
+        if (parts == null || loss.isPresent()) {
             return;
         }
-        now.commit.close();
-        if (now.division.getInfo().isLeader()) {
-            LeadershipTransfer.away(now.server, now.division, limit);
+        parts.commit.close();
+        if (parts.division.getInfo().isLeader()) {
+            LeadershipTransfer.transferToAnyFollower(parts.server, parts.division, timeout);
         }
-        noteReached(now.division);
-        close(now);
+        noteReached(parts.division);
+        close(parts);
         scheduler.shutdownNow();
         try {
-            if (!scheduler.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (!scheduler.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a retry is still running");
             }
         } catch (InterruptedException e) {
@@ -456,11 +464,11 @@ public final class RaftNode implements Replica {
         }
     }
 
-    private static void close(Running now) {
+    private static void close(ServerParts parts) {
         try {
-            now.questions.close();
-            now.sender.close();
-            now.server.close();
+            parts.positions.close();
+            parts.sender.close();
+            parts.server.close();
         } catch (IOException e) {
             LOG.warn("the Raft server did not close cleanly: {}", e.toString());
         }
@@ -470,49 +478,49 @@ public final class RaftNode implements Replica {
 
     @Override
     public CompletableFuture<Result> submit(CommandRequest request) {
-        Running now = running;
-        if (now == null) {
+        ServerParts parts = running;
+        if (parts == null) {
             return notStarted();
         }
-        return new FormatGate(this, checked -> submit(checked, now)).submit(request);
+        return new FormatGate(this, checked -> submit(checked, parts)).submit(request);
     }
 
     /** A refusal for lack of room counts only after a barrier: this node may not have applied a deletion yet. */
-    private static CompletableFuture<Result> submit(CommandRequest request, Running now) {
-        return now.commit
+    private static CompletableFuture<Result> submit(CommandRequest request, ServerParts parts) {
+        return parts.commit
                 .submit(request)
-                .exceptionallyCompose(failure -> failure instanceof FullException
-                        ? now.reads.barrier().thenCompose(_ -> now.commit.submit(request))
+                .exceptionallyCompose(failure -> failure instanceof ClusterFullException
+                        ? parts.reads.barrier().thenCompose(_ -> parts.commit.submit(request))
                         : CompletableFuture.failedFuture(failure));
     }
 
     @Override
-    public Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit) {
-        Running now = running;
-        return now == null ? Map.of() : new OtherReleases(now.division, now.questions).askAll(limit);
+    public Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration timeout) {
+        ServerParts parts = running;
+        return parts == null ? Map.of() : new PeerFormatQuery(parts.division, parts.positions).queryAll(timeout);
     }
 
-    /** Like {@link #formatSupport(Duration)}, for a peer that is not in the configuration yet. */
-    public CompletableFuture<Optional<FormatSupport>> formatSupport(RaftState.Peer peer, Duration limit) {
-        Running now = running;
-        return now == null
+    /** Like {@link #queryFormatSupport(Duration)}, for a peer that is not in the configuration yet. */
+    public CompletableFuture<Optional<FormatSupport>> formatSupport(RaftState.Peer peer, Duration timeout) {
+        ServerParts parts = running;
+        return parts == null
                 ? notStarted()
-                : new OtherReleases(now.division, now.questions).ask(PeerNames.peer(peer), limit);
+                : new PeerFormatQuery(parts.division, parts.positions).query(RaftPeers.peer(peer), timeout);
     }
 
     /** Why a peer that is not in the configuration yet has no room for the state; empty if it has, or does not say. */
-    public CompletableFuture<Optional<String>> lackOfRoom(RaftState.Peer peer, Duration limit) {
-        Running now = running;
-        RaftPeer asked = PeerNames.peer(peer);
-        return now == null
+    public CompletableFuture<Optional<String>> capacityRefusal(RaftState.Peer peer, Duration timeout) {
+        ServerParts parts = running;
+        RaftPeer asked = RaftPeers.peer(peer);
+        return parts == null
                 ? notStarted()
-                : now.questions
-                        .ask(asked, limit)
+                : parts.positions
+                        .request(asked, timeout)
                         .thenApply(LogPosition::capacity)
                         .exceptionally(_ -> Optional.empty())
                         .thenApplyAsync(
                                 capacity -> capacity.flatMap(
-                                        room -> budget.refusalOf(PeerNames.nodeId(asked.getId()), room)),
+                                        room -> budget.refusalOf(RaftPeers.nodeId(asked.getId()), room)),
                                 scheduler);
     }
 
@@ -526,19 +534,19 @@ public final class RaftNode implements Replica {
         if (level >= formats.known()) {
             return CompletableFuture.completedFuture(null);
         }
-        Running now = running;
-        if (now == null
+        ServerParts parts = running;
+        if (parts == null
                 || formats.highestAllowed()
                         <= Math.max(level, read(MembershipState::level).number())) {
             return barrier();
         }
         reportedFormats = new FormatSupport(formats.known(), OptionalInt.of(level), true);
         // a node that has its answer waits for the other answers, for a barrier, and for its commit
-        Duration underWay =
-                FormatGate.ANSWER_LIMIT.plus(settings.requestTimeout().multipliedBy(2));
+        Duration inFlight =
+                FormatGate.QUERY_TIMEOUT.plus(settings.requestTimeout().multipliedBy(2));
         return CompletableFuture.runAsync(
-                        () -> {}, CompletableFuture.delayedExecutor(underWay.toMillis(), TimeUnit.MILLISECONDS))
-                .thenCompose(_ -> now.commit.barrier());
+                        () -> {}, CompletableFuture.delayedExecutor(inFlight.toMillis(), TimeUnit.MILLISECONDS))
+                .thenCompose(_ -> parts.commit.barrier());
     }
 
     public void releaseLevel() {
@@ -550,14 +558,14 @@ public final class RaftNode implements Replica {
      * fails and changes nothing: the next leader decides for itself.
      */
     public CompletableFuture<Result> submitInTerm(long term, Command command) {
-        Running now = running;
-        if (now == null) {
+        ServerParts parts = running;
+        if (parts == null) {
             return notStarted();
         }
         long sequence = leaderBatches.incrementAndGet();
         Batch batch =
                 new Batch(leaderOrigin, sequence, sequence, List.of(new CommandRequest(Optional.empty(), command)));
-        return now.sender
+        return parts.sender
                 .appendInTerm(term, UnsafeByteOperations.unsafeWrap(EntryCodec.encode(batch)))
                 .thenApply(reply ->
                         ResultCodec.decode(reply.results().toByteArray()).getFirst());
@@ -565,8 +573,8 @@ public final class RaftNode implements Replica {
 
     @Override
     public CompletableFuture<Void> barrier() {
-        Running now = running;
-        return now == null ? notStarted() : now.reads.barrier();
+        ServerParts parts = running;
+        return parts == null ? notStarted() : parts.reads.barrier();
     }
 
     private static <T> CompletableFuture<T> notStarted() {
@@ -579,8 +587,8 @@ public final class RaftNode implements Replica {
     }
 
     @Override
-    public <T> Optional<T> readAtOnce(Function<MembershipState, T> reader) {
-        return holder.readAtOnce(reader);
+    public <T> Optional<T> tryRead(Function<MembershipState, T> reader) {
+        return holder.tryRead(reader);
     }
 
     @Override
@@ -590,19 +598,19 @@ public final class RaftNode implements Replica {
 
     @Override
     public RaftStatus status() {
-        Running now = running;
-        if (now == null) {
-            return view.starting();
+        ServerParts parts = running;
+        if (parts == null) {
+            return divisionStatus.starting();
         }
         // health checks and event loops call this too, and must not wait for the state
-        Optional<RaftState.Contents> contents = holder.readAtOnce(
+        Optional<RaftState.Contents> contents = holder.tryRead(
                 state -> new RaftState.Contents(state.groupCount(), state.memberCount(), state.keyCount()));
-        return view.of(
-                now.division,
+        return divisionStatus.of(
+                parts.division,
                 caughtUp,
                 contents.orElse(null),
                 loss.map(lost -> new RaftState.Stall(
-                                Part.VOLUME.word(),
+                                Subsystem.VOLUME.word(),
                                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lost.sinceNanos),
                                 lost.reason))
                         .or(watchdog::stall)
@@ -616,13 +624,13 @@ public final class RaftNode implements Replica {
     @Override
     public boolean isReachable() {
         // otherwise all nodes could be waiting after they have started together
-        return contact.isMade() || standing().leads();
+        return reachability.isReachable() || role().isLeader();
     }
 
     @Override
     public CompletableFuture<Boolean> isElecting() {
-        Running now = running;
-        return now == null ? notStarted() : new DivisionPeers(now.division, now.questions).areElecting();
+        ServerParts parts = running;
+        return parts == null ? notStarted() : new DivisionReadPeers(parts.division, parts.positions).areElecting();
     }
 
     @Override
@@ -631,21 +639,21 @@ public final class RaftNode implements Replica {
     }
 
     /** Serves clients if the configuration has so many peers. */
-    public void settleFor(int peers) {
+    public void acceptClusterSize(int peers) {
         division()
-                .ifPresent(here ->
-                        formation.see(here.getRaftConf().getCurrentPeers().size(), peers));
+                .ifPresent(division -> formation.openIfReached(
+                        division.getRaftConf().getCurrentPeers().size(), peers));
     }
 
     /** Sets the nodes that {@link #status} reports as settling. */
-    public void settling(List<String> nodeIds) {
+    public void setSettlingNodes(List<String> nodeIds) {
         settlingNodes = nodeIds;
     }
 
     /** The part of {@link #status} that is needed many times a second. */
-    public RaftRole standing() {
-        Running now = running;
-        return now == null ? RaftRole.NONE : DivisionStatus.standing(now.division, caughtUp);
+    public RaftRole role() {
+        ServerParts parts = running;
+        return parts == null ? RaftRole.NONE : DivisionStatus.roleOf(parts.division, caughtUp);
     }
 
     @Override
@@ -654,13 +662,13 @@ public final class RaftNode implements Replica {
     }
 
     /** Records that one of the node's loops has turned, and when it should do so again. */
-    public void turned(Part loop, Duration period) {
-        watchdog.turned(loop, period);
+    public void recordLoopIteration(Subsystem loop, Duration period) {
+        watchdog.recordLoopIteration(loop, period);
     }
 
     /** This node as a peer, whether or not it is in the configuration. */
     public RaftState.Peer self() {
-        return PeerNames.peer(PeerNames.peer(identity.self()));
+        return RaftPeers.peer(RaftPeers.peer(identity.self()));
     }
 
     /** What this node, as the leader, knows about each follower, by nodeId; empty if it does not lead. */
@@ -670,14 +678,16 @@ public final class RaftNode implements Replica {
 
     /** The commit index as far as this node knows; -1 before the server has started. */
     public long commitIndex() {
-        return division().map(here -> here.getRaftLog().getLastCommittedIndex()).orElse(-1L);
+        return division()
+                .map(division -> division.getRaftLog().getLastCommittedIndex())
+                .orElse(-1L);
     }
 
     /** The nodeIds of the configuration. */
     public Set<String> configuredNodes() {
         return division()
-                .map(here -> here.getRaftConf().getAllPeers().stream()
-                        .map(peer -> PeerNames.nodeId(peer.getId()))
+                .map(division -> division.getRaftConf().getAllPeers().stream()
+                        .map(peer -> RaftPeers.nodeId(peer.getId()))
                         .collect(Collectors.toSet()))
                 .orElse(Set.of());
     }
@@ -692,21 +702,21 @@ public final class RaftNode implements Replica {
     }
 
     /** The link for messages outside the log; empty before the start. */
-    Optional<PeerLink> link() {
-        return Optional.ofNullable(running).map(Running::link);
+    Optional<PeerMessageSender> link() {
+        return Optional.ofNullable(running).map(ServerParts::link);
     }
 
     /** Sends a message to the leader, if there is one; it may get lost. */
-    public void tellLeader(PeerMessage message) {
-        link().ifPresent(link -> link.tellLeader(message));
+    public void sendToLeader(PeerMessage message) {
+        link().ifPresent(link -> link.sendToLeader(message));
     }
 
-    public void tellOthers(PeerMessage message) {
-        link().ifPresent(link -> link.tellOthers(message));
+    public void sendToOthers(PeerMessage message) {
+        link().ifPresent(link -> link.sendToOthers(message));
     }
 
-    public void tell(String toNodeId, PeerMessage message) {
-        link().ifPresent(link -> link.tell(toNodeId, message));
+    public void sendTo(String toNodeId, PeerMessage message) {
+        link().ifPresent(link -> link.sendTo(toNodeId, message));
     }
 
     /**
@@ -717,35 +727,36 @@ public final class RaftNode implements Replica {
      * @throws IOException if that can't be written to the volume; the node stops in this case too
      */
     public synchronized RaftState recover(long recoveryEpoch) throws IOException, InterruptedException {
-        Running now = running;
-        Volume own = identity.volume().orElseThrow();
-        if (now == null || stopping) {
+        ServerParts parts = running;
+        VolumeMetadata own = identity.volume().orElseThrow();
+        if (parts == null || stopping) {
             throw new UnavailableException("this node is starting or stopping", false);
         }
-        for (int looks = 0; looks < LOOKS_FOR_A_LEADER; looks++) {
+        for (int polls = 0; polls < LEADER_POLLS; polls++) {
             Optional<String> leader = status().leaderNodeId();
             if (leader.isPresent()) {
                 throw new RefusedException(leader.get() + " leads, so the cluster has a majority");
             }
-            Thread.sleep(CATCH_UP_MILLIS);
+            Thread.sleep(RETRY_MILLIS);
         }
         stopping = true;
-        processEnd.endAfter(
-                RECOVERY_LIMIT,
-                "the recovery did not finish within " + RECOVERY_LIMIT.toMinutes()
+        processExit.exitAfter(
+                RECOVERY_TIMEOUT,
+                "the recovery did not finish within " + RECOVERY_TIMEOUT.toMinutes()
                         + " minutes: check the disk, restart this node, and run gm recover again");
         RaftState state = status().state();
         try {
-            now.commit.close();
+            parts.commit.close();
             // without a leader nothing is appended
-            long lastIndex = now.division.getRaftLog().getNextIndex() - 1;
-            now.server.close();
-            long provenIncarnation = Math.max(proven.highest(), holder.read(MembershipState::lastIncarnation));
-            own.recover(new Recovery(recoveryEpoch, lastIndex, provenIncarnation), identity.dataDirectory());
+            long lastIndex = parts.division.getRaftLog().getNextIndex() - 1;
+            parts.server.close();
+            long provenIncarnation =
+                    Math.max(committedIncarnation.highest(), holder.read(MembershipState::lastIncarnation));
+            own.saveRecovery(new RecoveryRecord(recoveryEpoch, lastIndex, provenIncarnation), identity.dataDirectory());
             return state;
         } finally {
-            processEnd.endAfter(
-                    ANSWER_TIME,
+            processExit.exitAfter(
+                    EXIT_DELAY,
                     "this node stops, to continue alone in recovery epoch " + recoveryEpoch + ": restart it");
         }
     }
@@ -753,15 +764,15 @@ public final class RaftNode implements Replica {
     // ---- for the rest of this package
 
     public Optional<RaftServer> server() {
-        return Optional.ofNullable(running).map(Running::server);
+        return Optional.ofNullable(running).map(ServerParts::server);
     }
 
     public Optional<RaftServer.Division> division() {
-        return Optional.ofNullable(running).map(Running::division);
+        return Optional.ofNullable(running).map(ServerParts::division);
     }
 
     /** The figures of group commit; empty before the start. */
-    public Optional<CommitFigures> commitFigures() {
-        return Optional.ofNullable(running).map(now -> now.commit.figures());
+    public Optional<CommitStats> commitStats() {
+        return Optional.ofNullable(running).map(parts -> parts.commit.stats());
     }
 }

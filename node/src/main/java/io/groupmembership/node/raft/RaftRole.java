@@ -5,6 +5,6 @@ package io.groupmembership.node.raft;
  *
  * @param ready whether this node knows a leader, and has caught up once since its start
  */
-public record RaftRole(boolean leads, long term, boolean ready) {
+public record RaftRole(boolean isLeader, long term, boolean ready) {
     static final RaftRole NONE = new RaftRole(false, 0, false);
 }

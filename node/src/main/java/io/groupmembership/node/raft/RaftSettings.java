@@ -2,7 +2,7 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.raft.budget.Capacity;
+import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.ratis.PatchedGrpcTransport;
 import io.groupmembership.node.raft.storage.RaftVolume;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -34,23 +34,24 @@ final class RaftSettings {
 
     private RaftSettings() {}
 
-    static Path storage(NodeIdentity identity) {
+    static Path storageDirectory(NodeIdentity identity) {
         return identity.dataDirectory().resolve(RaftVolume.STORAGE);
     }
 
     static RaftProperties server(NodeIdentity identity, NodeSettings settings) {
         RaftProperties properties = new RaftProperties();
-        ports(properties, identity.bind(), identity.self());
-        timing(properties, settings);
-        log(properties);
-        snapshots(properties);
+        configurePorts(properties, identity.bind(), identity.self());
+        configureTimeouts(properties, settings);
+        configureLog(properties);
+        configureSnapshots(properties);
         // the default is in the temporary directory
-        RaftServerConfigKeys.setStorageDir(properties, List.of(storage(identity).toFile()));
+        RaftServerConfigKeys.setStorageDir(
+                properties, List.of(storageDirectory(identity).toFile()));
         return properties;
     }
 
     /** Peers, clients and administrators have separate ports, which listen only on the configured address. */
-    private static void ports(RaftProperties properties, String bind, ClusterFile.Node self) {
+    private static void configurePorts(RaftProperties properties, String bind, ClusterFile.Node self) {
         RaftConfigKeys.Rpc.setType(properties, new PatchedGrpcTransport());
         GrpcConfigKeys.Server.setHost(properties, bind);
         GrpcConfigKeys.Server.setPort(properties, self.peerPort());
@@ -61,11 +62,11 @@ final class RaftSettings {
         GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
     }
 
-    private static void timing(RaftProperties properties, NodeSettings settings) {
-        TimeDuration least = of(settings.electionTimeout());
-        TimeDuration most = of(settings.electionTimeout().multipliedBy(2));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, least);
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, most);
+    private static void configureTimeouts(RaftProperties properties, NodeSettings settings) {
+        TimeDuration min = toRatis(settings.electionTimeout());
+        TimeDuration max = toRatis(settings.electionTimeout().multipliedBy(2));
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
                 properties, TimeDuration.valueOf(50, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
@@ -83,7 +84,7 @@ final class RaftSettings {
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
     }
 
-    private static void log(RaftProperties properties) {
+    private static void configureLog(RaftProperties properties) {
         // if this is on, a follower refuses all further appends after its log has refused one, for example because two
         // streams of a leader sent the same entries
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
@@ -110,7 +111,7 @@ final class RaftSettings {
      * so its lease is not renewed meanwhile. If all nodes took one at the same entry, the members of all nodes
      * could be fenced together. Nodes whose names end in consecutive numbers are a twentieth apart.
      */
-    static long untilSnapshot(long atLeast, String nodeId) {
+    static long staggeredThreshold(long atLeast, String nodeId) {
         return atLeast + atLeast * Math.floorMod(nodeId.hashCode(), 7) / 20;
     }
 
@@ -120,11 +121,11 @@ final class RaftSettings {
      * @param volume the node's data directory
      */
     static long logBytes(Path volume) {
-        return Math.min(LOG_BYTES, Capacity.volumeBytes(volume) / 16);
+        return Math.min(LOG_BYTES, NodeCapacity.volumeBytes(volume) / 16);
     }
 
     /** Purges the log after snapshots, which is off by default. */
-    private static void snapshots(RaftProperties properties) {
+    private static void configureSnapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         // so Ratis asks after each round of entries, and SnapshotTaker decides
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
@@ -143,12 +144,12 @@ final class RaftSettings {
     static RaftProperties client(Duration requestTimeout) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, of(requestTimeout));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, toRatis(requestTimeout));
         GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
         return properties;
     }
 
-    private static TimeDuration of(Duration duration) {
+    private static TimeDuration toRatis(Duration duration) {
         return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

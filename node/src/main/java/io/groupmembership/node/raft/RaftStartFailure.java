@@ -15,7 +15,7 @@ final class RaftStartFailure {
     private RaftStartFailure() {}
 
     /** The port that the node can't listen on; empty if that is not the reason. */
-    static Optional<String> takenPort(Throwable failure, ClusterFile.Node self) {
+    static Optional<String> portInUse(Throwable failure, ClusterFile.Node self) {
         Map<String, Integer> ports = Map.of(
                 "peerPort", self.peerPort(), "clientPort", self.clientPort(), "raftAdminPort", self.raftAdminPort());
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

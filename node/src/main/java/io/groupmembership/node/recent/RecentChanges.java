@@ -99,7 +99,7 @@ public class RecentChanges implements StateListener {
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         List<Change> known = state.latestChanges(MOST).stream()
                 .map(change -> Change.of(change, timeOf(change, state)))
                 .toList();

@@ -1,6 +1,6 @@
 package io.groupmembership.node.tls;
 
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ final class KeyFile {
      * sets the permissions, and the node may read the file through its group. A file there that everybody can read only
      * causes a warning.
      *
-     * @throws IdentityException if it is refused, or its permissions can't be read
+     * @throws InvalidSetupException if it is refused, or its permissions can't be read
      */
     static void check(Path key) {
         if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
@@ -34,11 +34,12 @@ final class KeyFile {
             if (mounted && others) {
                 LOG.warn("gm.tls-dir: everybody can read {}: set the volume's defaultMode to 0440", key);
             } else if (!mounted && (others || permissions.contains(PosixFilePermission.GROUP_READ))) {
-                throw new IdentityException(
+                throw new InvalidSetupException(
                         "gm.tls-dir: users other than the owner can read " + key + ": chmod 600 " + key);
             }
         } catch (IOException e) {
-            throw new IdentityException("gm.tls-dir: the permissions of " + key + " can't be read: " + e.getMessage());
+            throw new InvalidSetupException(
+                    "gm.tls-dir: the permissions of " + key + " can't be read: " + e.getMessage());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.groupmembership.node.tls;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.protocol.tls.PeerGroups;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
@@ -42,7 +42,7 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
      * Reads the files for the first time.
      *
      * @param directory with ca.crt, tls.crt and tls.key; without it there is no TLS
-     * @throws IdentityException if they are invalid, or others can read the key
+     * @throws InvalidSetupException if they are invalid, or others can read the key
      */
     public static NodeTls of(Optional<Path> directory) {
         if (directory.isEmpty()) {
@@ -57,7 +57,7 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
             KeyFile.check(files.key().orElseThrow());
             return new NodeTls(Optional.of(reloading));
         } catch (TlsException e) {
-            throw new IdentityException("gm.tls-dir: " + e.getMessage());
+            throw new InvalidSetupException("gm.tls-dir: " + e.getMessage());
         }
     }
 

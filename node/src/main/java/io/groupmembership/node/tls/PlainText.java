@@ -1,6 +1,6 @@
 package io.groupmembership.node.tls;
 
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -28,11 +28,11 @@ public final class PlainText {
      *
      * @param bind the address that the node listens on; a name is resolved
      * @param insecure the value of {@code gm.insecure}
-     * @throws IdentityException if it may not listen there
+     * @throws InvalidSetupException if it may not listen there
      */
     public static void check(boolean tls, String bind, boolean insecure) {
         if (decision(tls, bind, insecure) == Decision.REFUSE) {
-            throw new IdentityException(
+            throw new InvalidSetupException(
                     "it would listen on " + bind + " in plain text: set gm.tls-dir (or GM_TLS_DIR) to a directory with"
                             + " ca.crt, tls.crt and tls.key, or gm.bind=127.0.0.1 (or GM_BIND) to serve this machine"
                             + " alone, or, if everyone who can reach that address may read and change everything,"

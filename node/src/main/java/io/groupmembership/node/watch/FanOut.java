@@ -89,7 +89,7 @@ class FanOut implements StateListener {
     }
 
     @Override
-    public void applied(long logIndex) {
+    public void onApplied(long logIndex) {
         if (!ofThisEntry.isEmpty()) {
             feed.offer(
                     ofThisEntry,
@@ -106,7 +106,7 @@ class FanOut implements StateListener {
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         ofThisEntry = new ArrayList<>();
         feed.lose();
         LockSupport.unpark(thread);

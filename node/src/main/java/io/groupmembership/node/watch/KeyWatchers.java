@@ -135,12 +135,12 @@ class KeyWatchers implements StateListener {
     }
 
     @Override
-    public void applied(long logIndex) {
+    public void onApplied(long logIndex) {
         wake();
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         wake();
     }
 

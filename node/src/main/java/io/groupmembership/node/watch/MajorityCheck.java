@@ -70,17 +70,17 @@ class MajorityCheck implements StateListener {
     // ---- on the thread that applies entries
 
     @Override
-    public void applied(long logIndex) {
+    public void onApplied(long logIndex) {
         contact.applied();
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         contact.applied();
     }
 
     @Override
-    public void snapshotBegins() {
+    public void onSnapshotStart() {
         contact.snapshotBegins();
     }
 

@@ -139,7 +139,7 @@ class MemberWatchers implements StateListener {
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         watchers.values().forEach(this::fallBehind);
     }
 

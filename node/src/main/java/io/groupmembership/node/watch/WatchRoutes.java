@@ -4,7 +4,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.kv.KeyPosition;
 import io.groupmembership.membership.state.KeyWatchCursor;
 import io.groupmembership.node.NodeSettings;
-import io.groupmembership.node.OpenFiles;
+import io.groupmembership.node.OpenFileLimit;
 import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.keys.KeyParameters;
 import io.groupmembership.node.api.state.Reads;
@@ -74,7 +74,7 @@ public class WatchRoutes {
         this.majority = majority;
         this.stats = stats;
         this.room = new StreamRoom(
-                Math.min(settings.maxWatchers(), OpenFiles.ofThisProcess().streams()), memory.streams(), stats);
+                Math.min(settings.maxWatchers(), OpenFileLimit.ofThisProcess().maxStreams()), memory.streams(), stats);
     }
 
     void install(@Observes Router router) {

@@ -5,7 +5,7 @@ import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.http.HttpMemory;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.SecretsFile;
-import io.groupmembership.node.monitor.MemberKeys;
+import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import jakarta.enterprise.inject.Alternative;
@@ -40,8 +40,8 @@ public class IdentityInMemory {
 
     @Produces
     @Singleton
-    MemberKeys memberKeys(NodeIdentity identity) {
-        return new MemberKeys(identity.clusterId(), SecretsFile.read(Optional.empty(), identity.clusterId()));
+    MemberKeyProvider memberKeys(NodeIdentity identity) {
+        return new MemberKeyProvider(identity.clusterId(), SecretsFile.read(Optional.empty(), identity.clusterId()));
     }
 
     @Produces

@@ -23,7 +23,7 @@ public class InMemoryNode implements QuarkusTestProfile {
     }
 
     /** The beans that need a real log. The log's filter is in the top package too, and must stay. */
-    private static final String OTHER_PACKAGES = "JsonLog,NodeParts,NodeProcess,SecretsRefresh,TlsRefresh,"
+    private static final String OTHER_PACKAGES = "JsonLog,NodeBeans,NodeLifecycle,SecretsReloader,CertificateReloader,"
             + "io.groupmembership.node.raft.**,"
             + "io.groupmembership.node.detection.*,io.groupmembership.node.monitor.*,"
             + "io.groupmembership.node.metrics.CommitMetrics,io.groupmembership.node.metrics.HeartbeatMetrics";

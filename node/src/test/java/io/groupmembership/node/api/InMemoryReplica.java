@@ -83,7 +83,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                                 lock.writeLock().unlock();
                             }
                             register();
-                            listeners.forEach(listener -> listener.replaced(state));
+                            listeners.forEach(listener -> listener.onStateReplaced(state));
                         },
                         log)
                 .join();
@@ -121,7 +121,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
-    public Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit) {
+    public Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration limit) {
         return Map.of("node-1", CompletableFuture.completedFuture(formats));
     }
 
@@ -184,7 +184,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
         }
         listeners.forEach(listener -> {
             events.replayTo(listener);
-            listener.applied(applied);
+            listener.onApplied(applied);
         });
         return results;
     }
@@ -207,7 +207,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                             } finally {
                                 lock.writeLock().unlock();
                             }
-                            listeners.forEach(listener -> listener.replaced(state));
+                            listeners.forEach(listener -> listener.onStateReplaced(state));
                         },
                         log)
                 .join();
@@ -224,7 +224,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
-    public <T> Optional<T> readAtOnce(Function<MembershipState, T> reader) {
+    public <T> Optional<T> tryRead(Function<MembershipState, T> reader) {
         return lock.isWriteLocked() ? Optional.empty() : Optional.of(read(reader));
     }
 
@@ -288,7 +288,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
-    public void settleFor(int peers) {}
+    public void acceptClusterSize(int peers) {}
 
     @Override
     public CompletableFuture<RaftState> recover(long recoveryEpoch) {

@@ -18,7 +18,7 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
 import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.monitor.MemberKeys;
+import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -40,7 +40,7 @@ class MembersApiTest {
     InMemoryReplica replica;
 
     @Inject
-    MemberKeys keys;
+    MemberKeyProvider keys;
 
     private final String group = "g-" + UUID.randomUUID();
     private final String path = "/v1/namespaces/default/groups/" + group;

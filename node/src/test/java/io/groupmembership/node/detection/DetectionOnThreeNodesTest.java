@@ -82,7 +82,7 @@ class DetectionOnThreeNodesTest {
     }
 
     private void untilAllAreLive() {
-        await().atMost(TestCluster.PATIENCE)
+        await().atMost(TestCluster.TIMEOUT)
                 .untilAsserted(() -> nodes.values()
                         .forEach(node ->
                                 assertThat(node.liveNodes()).containsExactlyInAnyOrder("node-1", "node-2", "node-3")));
@@ -91,7 +91,7 @@ class DetectionOnThreeNodesTest {
     @Test
     void theBeatsOfEveryNodeAreAgreedOnAndToldToItAlone() {
         untilAllAreLive();
-        await().atMost(TestCluster.PATIENCE)
+        await().atMost(TestCluster.TIMEOUT)
                 .until(() -> nodes.values().stream().allMatch(node -> node.detector.ticked.size() >= 3));
         for (Node node : nodes.values()) {
             assertThat(node.beaten).containsAll(node.detector.ticked);
@@ -106,7 +106,7 @@ class DetectionOnThreeNodesTest {
         // When it says nothing any more, though it still gets the log
         node(stopped).beating = false;
         // Then
-        await().atMost(TestCluster.PATIENCE)
+        await().atMost(TestCluster.TIMEOUT)
                 .untilAsserted(() -> nodes.values()
                         .forEach(node -> assertThat(node.liveNodes()).hasSize(2).doesNotContain(stopped)));
         // When
@@ -123,7 +123,7 @@ class DetectionOnThreeNodesTest {
         // When
         cluster.nodeIds().stream().filter(nodeId -> !nodeId.equals(leader)).forEach(cluster::stop);
         // Then
-        await().atMost(TestCluster.PATIENCE)
+        await().atMost(TestCluster.TIMEOUT)
                 .until(() -> !cluster.node(leader).status().isLeader());
     }
 
@@ -133,7 +133,7 @@ class DetectionOnThreeNodesTest {
         String going = cluster.follower();
         // When
         node(going).beating = false;
-        node(going).leaderDuty.leave(TestCluster.PATIENCE);
+        node(going).leaderDuty.leave(TestCluster.TIMEOUT);
         // Then
         Optional<NodeRecord> gone = cluster.node(cluster.leader()).read(state -> state.node(going));
         assertThat(gone).hasValueSatisfying(record -> assertThat(record.live()).isFalse());
@@ -148,18 +148,18 @@ class DetectionOnThreeNodesTest {
         leader.submit(join("a", "b", "c")).join();
         nodes.values().forEach(node -> node.missing = Map.of(GROUP, 1));
         String heardBy = cluster.leader();
-        await().atMost(TestCluster.PATIENCE)
+        await().atMost(TestCluster.TIMEOUT)
                 .until(() ->
                         nodes.keySet().stream().allMatch(nodeId -> node(heardBy).hasHeardOfMissing(nodeId)));
         // When two nodes suspect one member each
-        node("node-1").talk.suspected(List.of(target("a")));
-        node("node-2").talk.suspected(List.of(target("b")));
-        await().atMost(TestCluster.PATIENCE)
+        node("node-1").talk.onSuspected(List.of(target("a")));
+        node("node-2").talk.onSuspected(List.of(target("b")));
+        await().atMost(TestCluster.TIMEOUT)
                 .until(() -> node(heardBy).suspected().containsAll(Set.of("a", "b")));
         assertThat(view().members()).hasSize(3);
         nodes.values().forEach(node -> node.missing = Map.of());
         // Then
-        await().atMost(TestCluster.PATIENCE).until(() -> view().members().size() == 1);
+        await().atMost(TestCluster.TIMEOUT).until(() -> view().members().size() == 1);
         assertThat(view().view()).isEqualTo(2);
         assertThat(view().members()).extracting(Member::memberId).containsExactly("c");
     }
@@ -184,17 +184,17 @@ class DetectionOnThreeNodesTest {
                 new Command.Join(GROUP, List.of(new Command.Joiner(agent, OptionalLong.empty()))),
                 new Command.Revoke(GROUP, "a", OptionalLong.empty()))) {
             // these raise the format level, and a node that has just started counts as silent for half a second
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .ignoreExceptionsMatching(failure -> failure.getCause() instanceof FormatLevelException)
                     .untilAsserted(() -> raft.submit(new CommandRequest(Optional.empty(), command))
                             .join());
         }
         Command.Removal target = target("a");
 
-        await().atMost(TestCluster.PATIENCE).until(() -> {
+        await().atMost(TestCluster.TIMEOUT).until(() -> {
             node("node-1")
                     .talk
-                    .seats(Member.THREE_SEATS.stream()
+                    .onSeatReports(Member.THREE_SEATS.stream()
                             .map(seat -> new PeerMessage.SeatReport(seat, PeerMessage.SeatState.EXPIRED, target))
                             .toList());
             return raft.read(state -> state.removal(GROUP, "a")).isPresent();
@@ -217,8 +217,8 @@ class DetectionOnThreeNodesTest {
                 new PeerMessage.ProbeRequest(GROUP, "a", member.incarnation(), member.assignmentEpoch());
         PeerMessage.ProbeRequest old = new PeerMessage.ProbeRequest(GROUP, "a", member.incarnation() + 1, 1);
         // When it is asked, as often as it takes to be heard
-        await().atMost(TestCluster.PATIENCE).until(() -> {
-            node("node-1").talk.ask(List.of(old, question));
+        await().atMost(TestCluster.TIMEOUT).until(() -> {
+            node("node-1").talk.requestProbes(List.of(old, question));
             return !node("node-2").detector.probed.isEmpty()
                     && !node("node-3").detector.probed.isEmpty();
         });
@@ -228,8 +228,8 @@ class DetectionOnThreeNodesTest {
         // When
         PeerMessage.ProbeResult finding =
                 new PeerMessage.ProbeResult(member.incarnation(), member.assignmentEpoch(), true);
-        await().atMost(TestCluster.PATIENCE).until(() -> {
-            node("node-2").talk.answer("node-1", List.of(finding));
+        await().atMost(TestCluster.TIMEOUT).until(() -> {
+            node("node-2").talk.sendProbeResults("node-1", List.of(finding));
             return !node("node-1").detector.findings.isEmpty();
         });
         // Then
@@ -306,7 +306,7 @@ class DetectionOnThreeNodesTest {
         void start() {
             raft.onMessage(message -> {
                 heard.add(message);
-                talk.hear(message);
+                talk.onMessage(message);
             });
             raft.addListener(new MonitorAssignments(nodeId, raft, detector));
             leaderDuty.start();
@@ -317,7 +317,7 @@ class DetectionOnThreeNodesTest {
             if (beating) {
                 long nonce = nonces.incrementAndGet();
                 beaten.add(nonce);
-                talk.beat(nonce, missing);
+                talk.onBeat(nonce, missing);
             }
         }
 
@@ -361,42 +361,42 @@ class DetectionOnThreeNodesTest {
         public void forget(long incarnation) {}
 
         @Override
-        public void concerned(Set<Long> incarnations, long position) {}
+        public void onOwnStateChanged(Set<Long> incarnations, long position) {}
 
         @Override
-        public void changed(long incarnation, long fingerprint) {}
+        public void onFingerprintChanged(long incarnation, long fingerprint) {}
 
         @Override
         public void retainOnly(Collection<MonitoredMember> members) {}
 
         @Override
-        public void viewChanged(GroupKey group, long view) {}
+        public void onViewChanged(GroupKey group, long view) {}
 
         @Override
-        public void policyChanged(GroupKey group, GroupPolicy policy) {}
+        public void onPolicyChanged(GroupKey group, GroupPolicy policy) {}
 
         @Override
-        public void nodesAre(List<NodeRecord> nodes) {
+        public void setLiveNodes(List<NodeRecord> nodes) {
             live = nodes.stream().map(NodeRecord::nodeId).collect(Collectors.toSet());
         }
 
         @Override
-        public void ticked(long nonce) {
+        public void onBeatApplied(long nonce) {
             ticked.add(nonce);
         }
 
         @Override
-        public void probe(MonitoredMember member, String asker) {
-            probed.add(asker + " asks for " + member.incarnation());
+        public void probe(MonitoredMember member, String requester) {
+            probed.add(requester + " asks for " + member.incarnation());
         }
 
         @Override
-        public void probed(String by, List<PeerMessage.ProbeResult> found) {
+        public void onProbeResults(String by, List<PeerMessage.ProbeResult> found) {
             findings.addAll(found);
         }
 
         @Override
-        public void replaceable(long incarnation) {}
+        public void onReplaceable(long incarnation) {}
 
         @Override
         public MonitorStats stats() {

@@ -34,7 +34,7 @@ class MonitorAssignmentsTest {
             getClass().getClassLoader(), new Class<?>[] {FailureDetector.class}, (_, method, arguments) -> {
                 if (arguments[0] instanceof MonitoredMember member) {
                     policies.add(member.policy());
-                } else if (method.getName().equals("policyChanged")) {
+                } else if (method.getName().equals("onPolicyChanged")) {
                     policies.add(arguments[1]);
                 }
                 return null;
@@ -53,7 +53,7 @@ class MonitorAssignmentsTest {
                 new Command.Join(GROUP, List.of(new Command.Joiner(spec, OptionalLong.empty())))));
         MonitorAssignments assignments = new MonitorAssignments("node-1", replica, detector);
         long incarnation = replica.read(state -> {
-            assignments.replaced(state);
+            assignments.onStateReplaced(state);
             return state.lastIncarnation();
         });
         replica.addListener(assignments);

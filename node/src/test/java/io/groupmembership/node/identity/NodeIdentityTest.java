@@ -55,7 +55,7 @@ class NodeIdentityTest {
     @Test
     void anEmptyVolumeIsRefused() {
         assertThatThrownBy(this::load)
-                .isInstanceOf(IdentityException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("has no identity.json")
                 .hasMessageContaining("must not return as the same peer");
     }
@@ -64,7 +64,7 @@ class NodeIdentityTest {
     void aVolumeOfAnotherClusterIsRefused() throws IOException {
         writeVolume(new VolumeIdentity(1, UUID.randomUUID().toString(), "node-1", peerId));
         assertThatThrownBy(this::load)
-                .isInstanceOf(IdentityException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("belongs to cluster")
                 .hasMessageContaining(clusterId);
     }
@@ -72,13 +72,15 @@ class NodeIdentityTest {
     @Test
     void aVolumeOfAnotherPeerIsRefused() throws IOException {
         writeVolume(new VolumeIdentity(1, clusterId, "node-1", "node-1." + UUID.randomUUID()));
-        assertThatThrownBy(this::load).isInstanceOf(IdentityException.class).hasMessageContaining("own data directory");
+        assertThatThrownBy(this::load)
+                .isInstanceOf(InvalidSetupException.class)
+                .hasMessageContaining("own data directory");
     }
 
     @Test
     void aVolumeOfALaterFormatIsRefused() throws IOException {
         writeVolume(new VolumeIdentity(2, clusterId, "node-1", peerId));
-        assertThatThrownBy(this::load).isInstanceOf(IdentityException.class).hasMessageContaining("format 2");
+        assertThatThrownBy(this::load).isInstanceOf(InvalidSetupException.class).hasMessageContaining("format 2");
     }
 
     @ParameterizedTest
@@ -95,15 +97,15 @@ class NodeIdentityTest {
     void aClusterFileThatLacksSomethingIsRefusedWithTheFieldsName(String text, String flaw) throws IOException {
         Files.writeString(clusterFile(), text.replace('\'', '"'));
 
-        assertThatThrownBy(this::load).isInstanceOf(IdentityException.class).hasMessageEndingWith(": " + flaw);
+        assertThatThrownBy(this::load).isInstanceOf(InvalidSetupException.class).hasMessageEndingWith(": " + flaw);
     }
 
     @Test
     void aNodeThatTheClusterFileDoesNotHaveIsRefused() throws IOException {
         assertThatThrownBy(() -> NodeIdentity.load("node-9", clusterFile(), directory))
-                .isInstanceOf(IdentityException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("has no node node-9");
         Files.delete(clusterFile());
-        assertThatThrownBy(this::load).isInstanceOf(IdentityException.class).hasMessageContaining("can't be read");
+        assertThatThrownBy(this::load).isInstanceOf(InvalidSetupException.class).hasMessageContaining("can't be read");
     }
 }

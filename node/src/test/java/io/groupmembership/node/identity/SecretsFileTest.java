@@ -50,7 +50,7 @@ class SecretsFileTest {
     @Test
     void aFileThatIsNotThereIsNamed() {
         assertThatThrownBy(this::read)
-                .isInstanceOf(IdentityException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageStartingWith("gm.secrets-file ")
                 .hasMessageContaining("heartbeat");
     }

@@ -1,14 +1,14 @@
 package io.groupmembership.node.monitor;
 
-import static io.groupmembership.node.monitor.SteppedWatching.INTERVAL;
-import static io.groupmembership.node.monitor.SteppedWatching.STEP;
-import static io.groupmembership.node.monitor.Watching.GENEROUS;
+import static io.groupmembership.node.monitor.DetectorFixture.TIMEOUT;
+import static io.groupmembership.node.monitor.ManualClockFixture.INTERVAL;
+import static io.groupmembership.node.monitor.ManualClockFixture.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.peers.PeerMessage;
-import io.groupmembership.node.monitor.UdpMember.Heard;
+import io.groupmembership.node.monitor.ScriptedAgent.Received;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Test;
 class HeartbeatsOverTcpTest {
     private static final Duration PART = INTERVAL.dividedBy(5);
 
-    private SteppedWatching stepped;
-    private Watching watching;
-    private UdpMember process;
+    private ManualClockFixture stepped;
+    private DetectorFixture fixture;
+    private ScriptedAgent process;
 
     @BeforeEach
     void begin() throws IOException {
-        stepped = new SteppedWatching();
-        watching = stepped.watching;
+        stepped = new ManualClockFixture();
+        fixture = stepped.fixture;
         process = stepped.process.alsoByTcp();
     }
 
@@ -41,25 +41,25 @@ class HeartbeatsOverTcpTest {
     }
 
     private void assertNobodyWasMissed() {
-        assertThat(watching.questions()).isEmpty();
-        assertThat(watching.reportsOf(1)).isEmpty();
+        assertThat(fixture.questions()).isEmpty();
+        assertThat(fixture.reportsOf(1)).isEmpty();
         assertThat(process.forged()).isZero();
     }
 
     private void awaitNoConnection() {
-        await().atMost(GENEROUS).until(() -> process.openConnections() == 0);
-        assertThat(stats().openLines()).isZero();
+        await().atMost(TIMEOUT).until(() -> process.openConnections() == 0);
+        assertThat(stats().agentConnections()).isZero();
     }
 
     private MonitorStats stats() {
-        return watching.detector.stats();
+        return fixture.detector.stats();
     }
 
     @Test
     void aMemberThatUdpReachesIsNotConnectedTo() throws IOException {
         // When
         stepped.monitor(stepped.member(1));
-        stepped.pass(INTERVAL.multipliedBy(4));
+        stepped.advance(INTERVAL.multipliedBy(4));
         // Then
         assertThat(process.connections()).isZero();
         assertThat(process.confirmations()).isNotEmpty();
@@ -70,27 +70,30 @@ class HeartbeatsOverTcpTest {
     @Test
     void aMemberThatUdpDoesNotReachIsGreetedOverTcpAndConfirmedOverOneConnection() throws IOException {
         // Given
-        process.hearsUdp(false);
+        process.receivesUdp(false);
         // When
         stepped.monitor(stepped.member(1));
-        Duration greeted = stepped.passUntil(() -> !process.confirmations().isEmpty());
+        Duration greeted = stepped.advanceUntil(() -> !process.confirmations().isEmpty());
         // Then
         assertThat(greeted).isLessThanOrEqualTo(PART.plus(STEP));
         // When
-        stepped.pass(INTERVAL.multipliedBy(6));
+        stepped.advance(INTERVAL.multipliedBy(6));
         // Then
         assertThat(process.confirmations())
                 .hasSizeBetween(5, 8)
-                .extracting(Heard::path)
+                .extracting(Received::path)
                 .containsOnly(DatagramPath.TCP);
         assertThat(process.pings()).hasSameSizeAs(process.confirmations());
-        assertThat(process.heard()).extracting(Heard::sequence).isSorted().doesNotHaveDuplicates();
+        assertThat(process.datagrams())
+                .extracting(Received::sequence)
+                .isSorted()
+                .doesNotHaveDuplicates();
         assertThat(process.connections()).isEqualTo(1);
         assertThat(stats().carriedByTcp()).isEqualTo(1);
-        assertThat(stats().openLines()).isEqualTo(1);
+        assertThat(stats().agentConnections()).isEqualTo(1);
         assertNobodyWasMissed();
         // When
-        watching.detector.forget(1);
+        fixture.detector.forget(1);
         stepped.settle();
         // Then
         assertThat(stats().carriedByTcp()).isZero();
@@ -101,15 +104,15 @@ class HeartbeatsOverTcpTest {
     void ifUdpIsBlockedLaterTheRetryGoesOverTcpAndNoRoundIsMissed() throws IOException {
         // Given
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> process.confirmations().size() == 2);
+        stepped.advanceUntil(() -> process.confirmations().size() == 2);
         // When
-        process.hearsUdp(false);
-        process.forgetHeard();
-        stepped.pass(INTERVAL.multipliedBy(4));
+        process.receivesUdp(false);
+        process.clearDatagrams();
+        stepped.advance(INTERVAL.multipliedBy(4));
         // Then
         assertThat(process.confirmations())
                 .hasSizeGreaterThanOrEqualTo(3)
-                .extracting(Heard::path)
+                .extracting(Received::path)
                 .containsOnly(DatagramPath.TCP);
         assertThat(stats().carriedByTcp()).isEqualTo(1);
         assertNobodyWasMissed();
@@ -119,13 +122,16 @@ class HeartbeatsOverTcpTest {
     @Test
     void aMemberWhoseAnswersUdpLosesIsConfirmedOverTcp() throws IOException {
         // Given
-        process.answers(
-                ping -> process.heard().getLast().path() == DatagramPath.UDP ? Optional.empty() : process.ack(ping));
+        process.answerWith(ping ->
+                process.datagrams().getLast().path() == DatagramPath.UDP ? Optional.empty() : process.ack(ping));
         // When
         stepped.monitor(stepped.member(1));
-        stepped.pass(INTERVAL.multipliedBy(3));
+        stepped.advance(INTERVAL.multipliedBy(3));
         // Then
-        assertThat(process.confirmations()).isNotEmpty().extracting(Heard::path).containsOnly(DatagramPath.TCP);
+        assertThat(process.confirmations())
+                .isNotEmpty()
+                .extracting(Received::path)
+                .containsOnly(DatagramPath.TCP);
         assertThat(sequences(DatagramPath.TCP).getFirst())
                 .as("newer than the copy by UDP")
                 .isGreaterThan(sequences(DatagramPath.UDP).get(1));
@@ -135,38 +141,38 @@ class HeartbeatsOverTcpTest {
     private List<Long> sequences(DatagramPath path) {
         return process.pings().stream()
                 .filter(ping -> ping.path() == path)
-                .map(Heard::sequence)
+                .map(Received::sequence)
                 .toList();
     }
 
     @Test
     void aMemberReturnsToUdpWithinAMinuteAfterItWorksAgain() throws IOException {
         // Given
-        process.hearsUdp(false);
+        process.receivesUdp(false);
         stepped.monitor(stepped.member(1));
-        stepped.pass(INTERVAL.multipliedBy(3));
+        stepped.advance(INTERVAL.multipliedBy(3));
         assertThat(stats().carriedByTcp()).isEqualTo(1);
         // When
-        process.hearsUdp(true);
-        Duration returned = stepped.passUntil(() -> stats().carriedByTcp() == 0);
+        process.receivesUdp(true);
+        Duration returned = stepped.advanceUntil(() -> stats().carriedByTcp() == 0);
         // Then
         assertThat(returned).isLessThanOrEqualTo(Duration.ofMinutes(1).plus(INTERVAL));
         awaitNoConnection();
         // When
-        process.forgetHeard();
-        stepped.pass(INTERVAL.multipliedBy(2));
+        process.clearDatagrams();
+        stepped.advance(INTERVAL.multipliedBy(2));
         // Then
-        assertThat(process.heard()).isNotEmpty().extracting(Heard::path).containsOnly(DatagramPath.UDP);
+        assertThat(process.datagrams()).isNotEmpty().extracting(Received::path).containsOnly(DatagramPath.UDP);
         assertNobodyWasMissed();
     }
 
     @Test
     void ifUdpStaysBlockedTryingItAgainCostsNoRound() throws IOException {
         // Given
-        process.hearsUdp(false);
+        process.receivesUdp(false);
         stepped.monitor(stepped.member(1));
         // When
-        stepped.pass(Duration.ofMinutes(3));
+        stepped.advance(Duration.ofMinutes(3));
         // Then
         assertThat(process.confirmations()).hasSizeGreaterThanOrEqualTo(34);
         assertThat(process.connections()).isEqualTo(1);
@@ -176,35 +182,30 @@ class HeartbeatsOverTcpTest {
     @Test
     void aMemberUnreachableOnBothPathsIsSuspectedWithEvidenceOfBoth() throws IOException {
         // Given a member that TCP carries
-        process.hearsUdp(false);
+        process.receivesUdp(false);
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> process.confirmations().size() == 2);
+        stepped.advanceUntil(() -> process.confirmations().size() == 2);
         // When
-        process.answers(UdpMember::silence);
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        process.answerWith(ScriptedAgent::silence);
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // Then
-        assertThat(watching.reportsOf(1).getFirst().evidence().probes())
+        assertThat(fixture.reportsOf(1).getFirst().evidence().probes())
                 .extracting(Evidence.Probe::path)
                 .containsExactly("udp", "tcp");
-        assertThat(watching.reportsOf(1)
-                        .getFirst()
-                        .evidence()
-                        .probes()
-                        .getLast()
-                        .result())
+        assertThat(fixture.reportsOf(1).getFirst().evidence().probes().getLast().result())
                 .isEqualTo("no answer; its last answer came over TCP");
     }
 
     @Test
     void aMemberThatOnlyTcpReachesIsReachedForAnotherNode() throws IOException {
         // Given
-        process.hearsUdp(false);
+        process.receivesUdp(false);
         // When
-        watching.detector.probe(stepped.member(1), "node-2");
-        Duration found = stepped.passUntil(() -> !watching.answers().isEmpty());
+        fixture.detector.probe(stepped.member(1), "node-2");
+        Duration found = stepped.advanceUntil(() -> !fixture.answers().isEmpty());
         // Then
-        assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)));
+        assertThat(fixture.answers())
+                .containsExactly(new DetectorFixture.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)));
         assertThat(found).isLessThanOrEqualTo(PART.plus(STEP.multipliedBy(2)));
         awaitNoConnection();
     }

@@ -111,14 +111,14 @@ class HostResolverTest {
 
     private void awaitAddress(Host host, InetAddress address, long nowNanos) {
         await().untilAsserted(() -> {
-            resolver.deliver(nowNanos);
+            resolver.applyResults(nowNanos);
             assertThat(host.addresses()).containsExactly(address);
         });
     }
 
     private void awaitFailures(int failures, long nowNanos) {
         await().untilAsserted(() -> {
-            resolver.deliver(nowNanos);
+            resolver.applyResults(nowNanos);
             assertThat(resolver.failures()).isEqualTo(failures);
         });
     }

@@ -1,14 +1,14 @@
 package io.groupmembership.node.monitor;
 
-import static io.groupmembership.node.monitor.SteppedWatching.INTERVAL;
-import static io.groupmembership.node.monitor.SteppedWatching.STEP;
-import static io.groupmembership.node.monitor.Watching.GENEROUS;
+import static io.groupmembership.node.monitor.DetectorFixture.TIMEOUT;
+import static io.groupmembership.node.monitor.ManualClockFixture.INTERVAL;
+import static io.groupmembership.node.monitor.ManualClockFixture.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.node.monitor.HeartbeatDetector.Tuning;
-import io.groupmembership.node.monitor.UdpMember.Heard;
+import io.groupmembership.node.monitor.ScriptedAgent.Received;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.OwnState;
 import java.io.IOException;
@@ -28,33 +28,33 @@ class LateMonitorTest {
     void pingsTheLeaderThenAnIdleMemberThatAnswersThenASilentOne() throws IOException {
         AtomicLong clock = new AtomicLong(Duration.ofDays(1).toNanos());
         Tuning tuning = new Tuning(new SamePhase(), InetAddress::getAllByName, 8, 8);
-        try (UdpMember process = new UdpMember("127.0.0.1", clock::get);
-                Watching watching = new Watching(tuning, clock::get)) {
+        try (ScriptedAgent process = new ScriptedAgent("127.0.0.1", clock::get);
+                DetectorFixture fixture = new DetectorFixture(tuning, clock::get)) {
             // the first beat may come before the listener can agree on it
-            await().atMost(GENEROUS).until(() -> watching.beats() > 0);
+            await().atMost(TIMEOUT).until(() -> fixture.beats() > 0);
             clock.addAndGet(STEP.toNanos());
-            await().atMost(GENEROUS).until(() -> watching.detector.stats().holdsLease());
+            await().atMost(TIMEOUT).until(() -> fixture.detector.stats().holdsLease());
 
             // Given three members that are due together, and were assigned in the opposite order
-            process.answers(ping -> ping.incarnation() == SILENT ? UdpMember.silence(ping) : process.ack(ping));
-            watching.detector.monitor(member(SILENT, process).withFingerprint(IDLE_FINGERPRINT));
-            watching.detector.monitor(member(IDLE, process).withFingerprint(IDLE_FINGERPRINT));
-            await().atMost(GENEROUS).until(() -> process.confirmations().size() == 1);
-            watching.detector.monitor(member(LEADER, process).withFingerprint(OwnState.NEEDS_STREAM));
-            await().atMost(GENEROUS).until(() -> process.confirmations().size() == 2);
-            process.forgetHeard();
+            process.answerWith(ping -> ping.incarnation() == SILENT ? ScriptedAgent.silence(ping) : process.ack(ping));
+            fixture.detector.monitor(member(SILENT, process).withFingerprint(IDLE_FINGERPRINT));
+            fixture.detector.monitor(member(IDLE, process).withFingerprint(IDLE_FINGERPRINT));
+            await().atMost(TIMEOUT).until(() -> process.confirmations().size() == 1);
+            fixture.detector.monitor(member(LEADER, process).withFingerprint(OwnState.NEEDS_STREAM));
+            await().atMost(TIMEOUT).until(() -> process.confirmations().size() == 2);
+            process.clearDatagrams();
 
             // When the monitor is late, but still holds its own lease
             clock.addAndGet(INTERVAL.dividedBy(2).toNanos());
 
             // Then
-            await().atMost(GENEROUS).until(() -> process.pings().size() >= 3);
-            assertThat(process.pings()).extracting(Heard::incarnation).containsExactly(LEADER, IDLE, SILENT);
+            await().atMost(TIMEOUT).until(() -> process.pings().size() >= 3);
+            assertThat(process.pings()).extracting(Received::incarnation).containsExactly(LEADER, IDLE, SILENT);
         }
     }
 
-    private static MonitoredMember member(long incarnation, UdpMember process) throws IOException {
-        return Watching.member("payments", incarnation, HeartbeatMode.UDP, process.address(), INTERVAL);
+    private static MonitoredMember member(long incarnation, ScriptedAgent process) throws IOException {
+        return DetectorFixture.member("payments", incarnation, HeartbeatMode.UDP, process.address(), INTERVAL);
     }
 
     /** Begins each member's first round after a fifth of the interval. */

@@ -32,7 +32,7 @@ class ManyMembersTest {
 
     @Test
     void membersThatAnswerAllStay() throws IOException {
-        try (Watching watching = new Watching();
+        try (DetectorFixture fixture = new DetectorFixture();
                 DatagramChannel everyone = answerEverything()) {
             // Given
             int port = ((InetSocketAddress) everyone.getLocalAddress()).getPort();
@@ -40,26 +40,26 @@ class ManyMembersTest {
             // When
             LongStream.rangeClosed(1, MEMBERS)
                     .mapToObj(incarnation -> member(incarnation, port))
-                    .forEach(watching.detector::monitor);
+                    .forEach(fixture.detector::monitor);
             // the first of them are confirmed before the last are known, so it takes a while
-            await().atMost(LIMIT).until(() -> watching.detector.stats().acksReceived() >= MEMBERS);
+            await().atMost(LIMIT).until(() -> fixture.detector.stats().acksReceived() >= MEMBERS);
             long cpuBefore = cpuNanosOfTheLoop();
             long began = System.nanoTime();
-            long acksBefore = watching.detector.stats().acksReceived();
+            long acksBefore = fixture.detector.stats().acksReceived();
             await().atMost(LIMIT)
-                    .until(() -> watching.detector.stats().acksReceived() >= acksBefore + (long) ROUNDS * MEMBERS);
+                    .until(() -> fixture.detector.stats().acksReceived() >= acksBefore + (long) ROUNDS * MEMBERS);
             // Then
-            print(watching.detector.stats(), cpuNanosOfTheLoop() - cpuBefore, System.nanoTime() - began);
+            print(fixture.detector.stats(), cpuNanosOfTheLoop() - cpuBefore, System.nanoTime() - began);
             System.out.printf("%d bytes of heap a member%n", (usedHeap() - heapBefore) / MEMBERS);
-            assertThat(watching.detector.stats().monitored()).isEqualTo(MEMBERS);
-            assertThat(watching.detector.stats().reports()).isZero();
-            assertThat(watching.detector.stats().confirmations()).isGreaterThanOrEqualTo((long) ROUNDS * MEMBERS);
-            assertThat(watching.assignments()).isEmpty();
+            assertThat(fixture.detector.stats().monitored()).isEqualTo(MEMBERS);
+            assertThat(fixture.detector.stats().reports()).isZero();
+            assertThat(fixture.detector.stats().confirmations()).isGreaterThanOrEqualTo((long) ROUNDS * MEMBERS);
+            assertThat(fixture.assignments()).isEmpty();
         }
     }
 
     private static MonitoredMember member(long incarnation, int port) {
-        return Watching.member("payments", incarnation, HeartbeatMode.UDP, "127.0.0.1:" + port, INTERVAL);
+        return DetectorFixture.member("payments", incarnation, HeartbeatMode.UDP, "127.0.0.1:" + port, INTERVAL);
     }
 
     /** One process in the place of all of them: what it knows of a member is in the ping. */
@@ -67,8 +67,9 @@ class ManyMembersTest {
         DatagramChannel channel = DatagramChannel.open();
         channel.setOption(StandardSocketOptions.SO_RCVBUF, 4 * 1024 * 1024);
         channel.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
-        HeartbeatKey[] keys =
-                LongStream.rangeClosed(0, MEMBERS).mapToObj(UdpMember::keyOf).toArray(HeartbeatKey[]::new);
+        HeartbeatKey[] keys = LongStream.rangeClosed(0, MEMBERS)
+                .mapToObj(ScriptedAgent::keyOf)
+                .toArray(HeartbeatKey[]::new);
         Thread.ofPlatform().daemon().name("everyone").start(() -> {
             Datagram in = new Datagram();
             Datagram ack = new Datagram();

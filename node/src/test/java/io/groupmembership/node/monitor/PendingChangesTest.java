@@ -17,25 +17,25 @@ class PendingChangesTest {
     private final PendingChanges pending = new PendingChanges();
 
     private void allKindsOfChanges() {
-        pending.monitor(Watching.member("payments", 7, HeartbeatMode.UDP, "h:1", Duration.ofSeconds(1)));
-        pending.viewChanged(GROUP, 3);
-        pending.policyChanged(GROUP, GroupPolicy.DEFAULT);
-        pending.ticked(11);
+        pending.monitor(DetectorFixture.member("payments", 7, HeartbeatMode.UDP, "h:1", Duration.ofSeconds(1)));
+        pending.onViewChanged(GROUP, 3);
+        pending.onPolicyChanged(GROUP, GroupPolicy.DEFAULT);
+        pending.onBeatApplied(11);
     }
 
     @Test
     void eachChangeIsTakenOnce() {
-        pending.nodesAre(Watching.live("node-1"));
+        pending.setLiveNodes(DetectorFixture.live("node-1"));
         allKindsOfChanges();
 
         Changes first = pending.take();
-        assertThat(first.wishes()).containsOnlyKeys(7L);
+        assertThat(first.updates()).containsOnlyKeys(7L);
         assertThat(first.views()).hasSize(1);
         assertThat(first.policies()).containsEntry(GROUP, GroupPolicy.DEFAULT);
         assertThat(first.nonces()).containsExactly(11L);
         assertThat(pending.take())
-                .isEqualTo(
-                        new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), Watching.live("node-1")));
+                .isEqualTo(new Changes(
+                        false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), DetectorFixture.live("node-1")));
     }
 
     /** A beat that got into what was taken before it would begin the node's lease ahead of the wishes before the beat. */
@@ -47,20 +47,20 @@ class PendingChangesTest {
 
         Changes some = pending.take();
         pending.forget(8);
-        pending.ticked(12);
-        assertThat(some.wishes()).containsOnlyKeys(7L);
+        pending.onBeatApplied(12);
+        assertThat(some.updates()).containsOnlyKeys(7L);
         assertThat(some.nonces()).containsExactly(11L);
     }
 
     @Test
     void aPendingAssignmentDoesNotUndoALaterFingerprint() {
         allKindsOfChanges();
-        pending.changed(7, 257);
+        pending.onFingerprintChanged(7, 257);
 
         Changes taken = pending.take();
 
         assertThat(taken.fingerprints()).containsEntry(7L, 257L);
-        assertThat(taken.wishes().values())
+        assertThat(taken.updates().values())
                 .extracting(wish -> wish.orElseThrow().fingerprint())
                 .containsExactly(257L);
     }
@@ -72,8 +72,8 @@ class PendingChangesTest {
 
         Changes taken = pending.take();
 
-        assertThat(taken.onlyThese()).isTrue();
-        assertThat(taken.wishes()).isEmpty();
-        assertThat(pending.take().onlyThese()).isFalse();
+        assertThat(taken.replacesAll()).isTrue();
+        assertThat(taken.updates()).isEmpty();
+        assertThat(pending.take().replacesAll()).isFalse();
     }
 }

@@ -52,7 +52,7 @@ class ProbeAddressTest {
         "SSH-2.0-Open, false",
     })
     void aStatusFrom200To399IsAnAnswer(String start, boolean healthy) {
-        assertThat(HttpExchange.judge(start) instanceof HttpExchange.Step.Healthy)
+        assertThat(HttpProbe.parseStatus(start) instanceof HttpProbe.Step.Healthy)
                 .isEqualTo(healthy);
     }
 }

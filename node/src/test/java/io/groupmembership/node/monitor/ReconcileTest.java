@@ -1,8 +1,8 @@
 package io.groupmembership.node.monitor;
 
-import static io.groupmembership.node.monitor.Watching.GENEROUS;
-import static io.groupmembership.node.monitor.Watching.INTERVAL;
-import static io.groupmembership.node.monitor.Watching.member;
+import static io.groupmembership.node.monitor.DetectorFixture.INTERVAL;
+import static io.groupmembership.node.monitor.DetectorFixture.TIMEOUT;
+import static io.groupmembership.node.monitor.DetectorFixture.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,18 +30,18 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class ReconcileTest {
-    private Watching watching;
-    private UdpMember process;
+    private DetectorFixture fixture;
+    private ScriptedAgent process;
 
     @BeforeEach
     void begin() throws IOException {
-        watching = new Watching();
-        process = new UdpMember();
+        fixture = new DetectorFixture();
+        process = new ScriptedAgent();
     }
 
     @AfterEach
     void end() throws IOException {
-        watching.close();
+        fixture.close();
         process.close();
     }
 
@@ -49,16 +49,16 @@ class ReconcileTest {
     void afterASnapshotExactlyItsMembersAreMonitoredAndExistingOnesKeepTheirCounts() throws IOException {
         // Given members 1 to 3
         List<MonitoredMember> members = members(1, 4);
-        members.subList(0, 3).forEach(watching.detector::monitor);
-        await().atMost(GENEROUS).until(() -> pinged().equals(Set.of(1L, 2L, 3L)));
+        members.subList(0, 3).forEach(fixture.detector::monitor);
+        await().atMost(TIMEOUT).until(() -> pinged().equals(Set.of(1L, 2L, 3L)));
         long intervalMicros = INTERVAL.toNanos() / 1_000;
-        await().atMost(GENEROUS).until(() -> process.pings().getLast().sequence() > 2 * intervalMicros);
+        await().atMost(TIMEOUT).until(() -> process.pings().getLast().sequence() > 2 * intervalMicros);
         // When the snapshot has 2 to 4
-        watching.detector.retainOnly(members.subList(1, 4));
-        watching.awaitMonitored(3);
-        process.forgetHeard();
+        fixture.detector.retainOnly(members.subList(1, 4));
+        fixture.awaitMonitored(3);
+        process.clearDatagrams();
         // Then
-        await().atMost(GENEROUS).until(() -> pinged().containsAll(Set.of(2L, 3L, 4L)));
+        await().atMost(TIMEOUT).until(() -> pinged().containsAll(Set.of(2L, 3L, 4L)));
         assertThat(pinged()).doesNotContain(1L);
         assertThat(process.pings().stream().filter(ping -> ping.incarnation() == 2))
                 .allSatisfy(ping -> assertThat(ping.sequence()).isGreaterThan(intervalMicros));
@@ -67,23 +67,23 @@ class ReconcileTest {
     @Test
     void anEmptySnapshotEndsEveryWatch() throws IOException {
         // Given
-        members(1, 10).forEach(watching.detector::monitor);
-        watching.awaitMonitored(10);
+        members(1, 10).forEach(fixture.detector::monitor);
+        fixture.awaitMonitored(10);
         // When
-        watching.detector.retainOnly(List.of());
+        fixture.detector.retainOnly(List.of());
         // Then
-        watching.awaitMonitored(0);
+        fixture.awaitMonitored(0);
     }
 
     @Test
     void aBurstOfAHundredThousandIsTakenUpAndGivenUpAgain() throws IOException {
         // When
         members(1, 100_000)
-                .forEach(m -> watching.detector.monitor(Watching.withInterval(m, INTERVAL.multipliedBy(250))));
-        watching.awaitMonitored(100_000);
-        LongStream.rangeClosed(1, 99_999).forEach(watching.detector::forget);
+                .forEach(m -> fixture.detector.monitor(DetectorFixture.withInterval(m, INTERVAL.multipliedBy(250))));
+        fixture.awaitMonitored(100_000);
+        LongStream.rangeClosed(1, 99_999).forEach(fixture.detector::forget);
         // Then
-        watching.awaitMonitored(1);
+        fixture.awaitMonitored(1);
     }
 
     @Test
@@ -98,7 +98,7 @@ class ReconcileTest {
             // When
             detector.monitor(member(1, HeartbeatMode.UDP, silent()));
             // Then
-            await().atMost(GENEROUS).until(() -> calls.get() >= 3);
+            await().atMost(TIMEOUT).until(() -> calls.get() >= 3);
             assertThat(detector.stats().loopFailures()).isPositive();
             assertThat(detector.stats().running()).isTrue();
         }
@@ -115,27 +115,27 @@ class ReconcileTest {
         });
         HeartbeatDetector detector = waiting.open();
         detector.monitor(member(1, HeartbeatMode.UDP, silent()));
-        await().atMost(GENEROUS).until(() -> reported.getCount() == 0);
+        await().atMost(TIMEOUT).until(() -> reported.getCount() == 0);
         // When
         detector.close();
         // Then
-        await().atMost(GENEROUS).until(() -> !detector.stats().running());
+        await().atMost(TIMEOUT).until(() -> !detector.stats().running());
     }
 
     @Test
     void aNodeThatIsAboutToGoBeatsNoMore() {
         // Given
-        await().atMost(GENEROUS).until(() -> watching.beats() >= 2);
+        await().atMost(TIMEOUT).until(() -> fixture.beats() >= 2);
         // When
-        watching.detector.stopBeating();
+        fixture.detector.stopBeating();
         // Then one that had begun may still come
-        int beats = watching.beats();
+        int beats = fixture.beats();
         await().during(Duration.ofMillis(3 * ClusterTiming.DEFAULT.tickMillis()))
-                .until(() -> watching.beats() - beats <= 1);
+                .until(() -> fixture.beats() - beats <= 1);
     }
 
     private String silent() throws IOException {
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         return process.address();
     }
 
@@ -155,7 +155,7 @@ class ReconcileTest {
     }
 
     private Set<Long> pinged() {
-        return process.pings().stream().map(UdpMember.Heard::incarnation).collect(Collectors.toSet());
+        return process.pings().stream().map(ScriptedAgent.Received::incarnation).collect(Collectors.toSet());
     }
 
     /** Does the same whenever somebody is suspected; its beats are agreed on. */
@@ -169,16 +169,16 @@ class ReconcileTest {
 
         HeartbeatDetector open() throws IOException {
             HeartbeatDetector detector =
-                    HeartbeatDetector.open(new InetSocketAddress(0), this, Watching.setting(System::nanoTime));
+                    HeartbeatDetector.open(new InetSocketAddress(0), this, DetectorFixture.settings(System::nanoTime));
             opened.set(detector);
             return detector;
         }
 
         @Override
-        public void seats(List<PeerMessage.SeatReport> reports) {}
+        public void onSeatReports(List<PeerMessage.SeatReport> reports) {}
 
         @Override
-        public void suspected(List<Command.Removal> targets) {
+        public void onSuspected(List<Command.Removal> targets) {
             action.run();
         }
 
@@ -189,16 +189,16 @@ class ReconcileTest {
         public void moveSeats(List<Command.SeatMove> moves) {}
 
         @Override
-        public void ask(List<PeerMessage.ProbeRequest> questions) {}
+        public void requestProbes(List<PeerMessage.ProbeRequest> questions) {}
 
         @Override
-        public void answer(String asker, List<PeerMessage.ProbeResult> findings) {}
+        public void sendProbeResults(String requester, List<PeerMessage.ProbeResult> findings) {}
 
         @Override
-        public void beat(long nonce, Map<GroupKey, Integer> missing) {
+        public void onBeat(long nonce, Map<GroupKey, Integer> missing) {
             HeartbeatDetector detector = opened.get();
             if (detector != null) {
-                detector.ticked(nonce);
+                detector.onBeatApplied(nonce);
             }
         }
     }

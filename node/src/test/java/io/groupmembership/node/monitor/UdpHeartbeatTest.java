@@ -1,11 +1,11 @@
 package io.groupmembership.node.monitor;
 
-import static io.groupmembership.node.monitor.SteppedWatching.INTERVAL;
-import static io.groupmembership.node.monitor.SteppedWatching.LEASE;
-import static io.groupmembership.node.monitor.SteppedWatching.STEP;
-import static io.groupmembership.node.monitor.Watching.GENEROUS;
-import static io.groupmembership.node.monitor.Watching.MISSES;
-import static io.groupmembership.node.monitor.Watching.withEpoch;
+import static io.groupmembership.node.monitor.DetectorFixture.MISSES;
+import static io.groupmembership.node.monitor.DetectorFixture.TIMEOUT;
+import static io.groupmembership.node.monitor.DetectorFixture.withEpoch;
+import static io.groupmembership.node.monitor.ManualClockFixture.INTERVAL;
+import static io.groupmembership.node.monitor.ManualClockFixture.LEASE;
+import static io.groupmembership.node.monitor.ManualClockFixture.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +19,7 @@ import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.HeartbeatDetector.Tuning;
-import io.groupmembership.node.monitor.UdpMember.Heard;
+import io.groupmembership.node.monitor.ScriptedAgent.Received;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramSeal;
@@ -48,14 +48,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UdpHeartbeatTest {
     private static final Duration PART = INTERVAL.dividedBy(5);
 
-    private SteppedWatching stepped;
-    private Watching watching;
-    private UdpMember process;
+    private ManualClockFixture stepped;
+    private DetectorFixture fixture;
+    private ScriptedAgent process;
 
     @BeforeEach
     void begin() throws IOException {
-        stepped = new SteppedWatching();
-        watching = stepped.watching;
+        stepped = new ManualClockFixture();
+        fixture = stepped.fixture;
         process = stepped.process;
     }
 
@@ -70,7 +70,7 @@ class UdpHeartbeatTest {
     void aPingIsAckedAndTheAckIsConfirmedWithTheLeaseOfThePolicy() throws IOException {
         // When
         stepped.monitor(stepped.member(1));
-        stepped.pass(INTERVAL.multipliedBy(4));
+        stepped.advance(INTERVAL.multipliedBy(4));
         // Then
         assertThat(process.pings()).hasSizeBetween(3, 5).allSatisfy(ping -> {
             assertThat(ping.keyId()).isEqualTo(5);
@@ -85,26 +85,26 @@ class UdpHeartbeatTest {
             // at once, and with what the ack said of the member's own clock
             assertThat(confirmation.memberSentNanos()).isEqualTo(confirmation.atNanos() + (1L << 50));
         });
-        assertThat(process.heard())
-                .extracting(Heard::sequence)
+        assertThat(process.datagrams())
+                .extracting(Received::sequence)
                 .isSorted()
                 .doesNotHaveDuplicates()
                 .first()
                 .isEqualTo(1L);
         assertThat(process.forged()).isZero();
-        assertThat(watching.reportsOf(1)).isEmpty();
-        assertThat(watching.questions()).isEmpty();
+        assertThat(fixture.reportsOf(1)).isEmpty();
+        assertThat(fixture.questions()).isEmpty();
     }
 
     @Test
     void anUnansweredPingIsRepeatedAfterAFifthOfTheInterval() throws IOException {
         // Given
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         // When
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !watching.questions().isEmpty());
-        process.forgetHeard();
-        stepped.passUntil(() -> process.pings().size() >= 6);
+        stepped.advanceUntil(() -> !fixture.questions().isEmpty());
+        process.clearDatagrams();
+        stepped.advanceUntil(() -> process.pings().size() >= 6);
         // Then a round has four, and the next one begins when the interval is over
         assertThat(gaps(process.pings()).subList(0, 5))
                 .satisfiesExactly(
@@ -116,14 +116,14 @@ class UdpHeartbeatTest {
                                         PART.multipliedBy(2).minus(STEP),
                                         PART.multipliedBy(2).plus(STEP)),
                         this::isAFifth);
-        assertThat(process.pings()).extracting(Heard::sequence).isSorted().doesNotHaveDuplicates();
+        assertThat(process.pings()).extracting(Received::sequence).isSorted().doesNotHaveDuplicates();
     }
 
     private void isAFifth(Duration gap) {
         assertThat(gap).isBetween(PART.minus(STEP), PART.plus(STEP));
     }
 
-    private static List<Duration> gaps(List<Heard> heard) {
+    private static List<Duration> gaps(List<Received> heard) {
         return Stream.iterate(1, i -> i < heard.size(), i -> i + 1)
                 .map(i -> Duration.ofNanos(
                         heard.get(i).atNanos() - heard.get(i - 1).atNanos()))
@@ -133,14 +133,14 @@ class UdpHeartbeatTest {
     @Test
     void aMemberThatAnswersARepetitionHasMissedNothing() throws IOException {
         // Given a network that loses the first three pings of each round
-        process.answers(ping -> process.pings().size() % 4 == 0 ? process.ack(ping) : Optional.empty());
+        process.answerWith(ping -> process.pings().size() % 4 == 0 ? process.ack(ping) : Optional.empty());
         // When
         stepped.monitor(stepped.member(1));
-        stepped.pass(INTERVAL.multipliedBy(5));
+        stepped.advance(INTERVAL.multipliedBy(5));
         // Then
         assertThat(process.confirmations()).hasSizeGreaterThanOrEqualTo(3);
-        assertThat(watching.questions()).isEmpty();
-        assertThat(watching.reportsOf(1)).isEmpty();
+        assertThat(fixture.questions()).isEmpty();
+        assertThat(fixture.reportsOf(1)).isEmpty();
     }
 
     @Test
@@ -148,15 +148,15 @@ class UdpHeartbeatTest {
         // Given
         MonitoredMember member = stepped.member(1);
         stepped.monitor(member);
-        stepped.passUntil(() -> !process.confirmations().isEmpty());
+        stepped.advanceUntil(() -> !process.confirmations().isEmpty());
         // When
         stepped.monitor(member);
-        watching.detector.viewChanged(Watching.GROUP, 8);
+        fixture.detector.onViewChanged(DetectorFixture.GROUP, 8);
         stepped.settle();
-        process.forgetHeard();
-        stepped.pass(INTERVAL.multipliedBy(2));
+        process.clearDatagrams();
+        stepped.advance(INTERVAL.multipliedBy(2));
         // Then
-        assertThat(process.heard()).isNotEmpty().allSatisfy(one -> {
+        assertThat(process.datagrams()).isNotEmpty().allSatisfy(one -> {
             assertThat(one.view()).isEqualTo(8);
             assertThat(one.sequence()).isGreaterThan(2);
         });
@@ -168,23 +168,24 @@ class UdpHeartbeatTest {
     void aSilentMemberIsAskedAboutAndWhenItsLeaseIsOverSuspectedAgainAndAgain() throws IOException {
         // Given
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> process.confirmations().size() == 2);
-        process.answers(UdpMember::silence);
+        stepped.advanceUntil(() -> process.confirmations().size() == 2);
+        process.answerWith(ScriptedAgent::silence);
         long lastAckNanos = stepped.now();
         // When it misses a round
-        stepped.passUntil(() -> !watching.questions().isEmpty());
+        stepped.advanceUntil(() -> !fixture.questions().isEmpty());
         // Then the others are asked, and nobody is suspected
-        assertThat(watching.questions()).containsExactly(new PeerMessage.ProbeRequest(Watching.GROUP, "m1", 1, 1));
-        assertThat(watching.reportsOf(1)).isEmpty();
+        assertThat(fixture.questions())
+                .containsExactly(new PeerMessage.ProbeRequest(DetectorFixture.GROUP, "m1", 1, 1));
+        assertThat(fixture.reportsOf(1)).isEmpty();
         // And the next beat says so; the one of the same instant may have gone out before the question
-        stepped.pass(STEP);
-        assertThat(watching.missing()).isEqualTo(1);
+        stepped.advance(STEP);
+        assertThat(fixture.missing()).isEqualTo(1);
         // When
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // Then
         assertThat(Duration.ofNanos(stepped.now() - lastAckNanos)).isBetween(LEASE, LEASE.plus(STEP));
-        Command.Removal target = watching.reportsOf(1).getFirst();
-        assertThat(target.group()).isEqualTo(Watching.GROUP);
+        Command.Removal target = fixture.reportsOf(1).getFirst();
+        assertThat(target.group()).isEqualTo(DetectorFixture.GROUP);
         assertThat(target.memberId()).isEqualTo("m1");
         assertThat(target.assignmentEpoch()).isEqualTo(1);
         assertThat(target.reason()).isEqualTo(LeaveReason.CRASHED);
@@ -198,19 +199,19 @@ class UdpHeartbeatTest {
         assertThat(target.evidence().monitorHealth())
                 .containsKeys("loopLagMillis", "membersMonitored", "acksLastWindow", "leaseOverMillis");
         // When
-        stepped.pass(Duration.ofSeconds(4));
+        stepped.advance(Duration.ofSeconds(4));
         // Then it is said each second
-        assertThat(watching.reportsOf(1)).hasSizeBetween(4, 6);
-        assertThat(watching.missing()).isZero();
+        assertThat(fixture.reportsOf(1)).hasSizeBetween(4, 6);
+        assertThat(fixture.missing()).isZero();
         // When
-        watching.detector.forget(1);
+        fixture.detector.forget(1);
         stepped.settle();
-        int reports = watching.reportsOf(1).size();
+        int reports = fixture.reportsOf(1).size();
         int pings = process.pings().size();
-        stepped.pass(INTERVAL.multipliedBy(2));
+        stepped.advance(INTERVAL.multipliedBy(2));
         // Then
-        assertThat(watching.detector.stats().monitored()).isZero();
-        assertThat(watching.reportsOf(1)).hasSize(reports);
+        assertThat(fixture.detector.stats().monitored()).isZero();
+        assertThat(fixture.reportsOf(1)).hasSize(reports);
         assertThat(process.pings()).hasSize(pings);
     }
 
@@ -218,21 +219,21 @@ class UdpHeartbeatTest {
     void aSuspectThatAnswersIsNotConfirmedUntilANewEpochClearsTheSuspicion() throws IOException {
         // Given
         MonitoredMember member = stepped.member(1);
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         stepped.monitor(member);
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // When
-        process.answersAgain();
-        stepped.passUntil(() -> !watching.assignments().isEmpty());
-        stepped.pass(INTERVAL);
+        process.resumeAnswering();
+        stepped.advanceUntil(() -> !fixture.assignments().isEmpty());
+        stepped.advance(INTERVAL);
         // Then
-        assertThat(watching.assignments())
+        assertThat(fixture.assignments())
                 .allSatisfy(assignment -> assertThat(assignment)
-                        .isEqualTo(new Command.Assignment(Watching.GROUP, "m1", 1, 1, "node-1", true)));
+                        .isEqualTo(new Command.Assignment(DetectorFixture.GROUP, "m1", 1, 1, "node-1", true)));
         assertThat(process.confirmations()).isEmpty();
         // When
         stepped.monitor(withEpoch(member, 2));
-        stepped.pass(INTERVAL.multipliedBy(2));
+        stepped.advance(INTERVAL.multipliedBy(2));
         // Then
         assertThat(process.confirmations())
                 .isNotEmpty()
@@ -242,19 +243,19 @@ class UdpHeartbeatTest {
     @Test
     void aPauseOfTheMonitorDoesNotCountAsAMiss() throws IOException {
         // Given
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !process.pings().isEmpty());
+        stepped.advanceUntil(() -> !process.pings().isEmpty());
         // When it is stopped for two intervals and a half, five times over
         for (int pause = 0; pause < 5; pause++) {
             stepped.jump(INTERVAL.multipliedBy(5).dividedBy(2));
-            stepped.pass(PART.multipliedBy(2));
+            stepped.advance(PART.multipliedBy(2));
         }
         // Then
-        assertThat(watching.detector.stats().misses()).isZero();
-        assertThat(watching.questions()).isEmpty();
-        assertThat(watching.reportsOf(1)).isEmpty();
-        assertThat(watching.assignments()).isEmpty();
+        assertThat(fixture.detector.stats().misses()).isZero();
+        assertThat(fixture.questions()).isEmpty();
+        assertThat(fixture.reportsOf(1)).isEmpty();
+        assertThat(fixture.assignments()).isEmpty();
     }
 
     // ---- what others send
@@ -280,32 +281,33 @@ class UdpHeartbeatTest {
     @ParameterizedTest
     @MethodSource("strayAnswers")
     void anAckForAnotherMembershipIsCountedAsStrayAndIgnored(UnaryOperator<Datagram> asked) throws IOException {
-        process.answers(ping -> Optional.of(process.answerTo(asked.apply(ping), UdpMember.keyOf(ping.incarnation()))));
+        process.answerWith(
+                ping -> Optional.of(process.answerTo(asked.apply(ping), ScriptedAgent.keyOf(ping.incarnation()))));
         assertThat(statsAtTheSuspicionOfWhoeverAnswersSo().strayAcks()).isPositive();
     }
 
     /** None of them counts, and none is answered. */
     private MonitorStats statsAtTheSuspicionOfWhoeverAnswersSo() throws IOException {
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
-        MonitorStats stats = watching.detector.stats();
-        assertThat(watching.reportsOf(1).getFirst().evidence().lastAckMillisAgo())
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
+        MonitorStats stats = fixture.detector.stats();
+        assertThat(fixture.reportsOf(1).getFirst().evidence().lastAckMillisAgo())
                 .isEqualTo(-1);
         assertThat(stats.acksReceived()).isZero();
         assertThat(stats.confirmations()).isZero();
-        assertThat(process.heard()).hasSameSizeAs(process.pings());
+        assertThat(process.datagrams()).hasSameSizeAs(process.pings());
         return stats;
     }
 
     @Test
     void anAckThatIsSealedWithAnothersKeyIsForged() throws IOException {
-        process.answers(ping -> Optional.of(process.answerTo(ping, UdpMember.keyOf(2))));
+        process.answerWith(ping -> Optional.of(process.answerTo(ping, ScriptedAgent.keyOf(2))));
         assertThat(statsAtTheSuspicionOfWhoeverAnswersSo().forged()).isPositive();
     }
 
     @Test
     void anAckThatWasChangedOnTheWayIsForged() throws IOException {
-        process.answers(ping -> process.ack(ping).map(ack -> ack.put(47, (byte) (ack.get(47) ^ 1))));
+        process.answerWith(ping -> process.ack(ping).map(ack -> ack.put(47, (byte) (ack.get(47) ^ 1))));
         assertThat(statsAtTheSuspicionOfWhoeverAnswersSo().forged()).isPositive();
     }
 
@@ -313,7 +315,7 @@ class UdpHeartbeatTest {
     void anAckThatIsReplayedDoesNotCountAgain() throws IOException {
         // Given a process that answers once, and whose answer somebody sends for ever
         List<ByteBuffer> recorded = new CopyOnWriteArrayList<>();
-        process.answers(ping -> {
+        process.answerWith(ping -> {
             if (recorded.isEmpty()) {
                 process.ack(ping).ifPresent(recorded::add);
             }
@@ -321,16 +323,16 @@ class UdpHeartbeatTest {
         });
         // When
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // Then
         assertThat(process.confirmations()).hasSize(1);
-        assertThat(watching.detector.stats().acksReceived()).isEqualTo(1);
-        assertThat(watching.detector.stats().strayAcks()).isPositive();
+        assertThat(fixture.detector.stats().acksReceived()).isEqualTo(1);
+        assertThat(fixture.detector.stats().strayAcks()).isPositive();
     }
 
     static Stream<Arguments> malformedAnswers() {
         return Stream.of(
-                malformed("an echo of the ping", UdpMember::copy),
+                malformed("an echo of the ping", ScriptedAgent::copy),
                 malformed("too short", ping -> sealed(ping).limit(Datagram.BYTES - 1)),
                 malformed(
                         "too long",
@@ -345,8 +347,8 @@ class UdpHeartbeatTest {
     private static ByteBuffer sealed(Datagram ping) {
         Datagram out = new Datagram();
         out.beAnswerTo(ping, 1, 1);
-        new DatagramSeal().seal(out, UdpMember.keyOf(ping.incarnation()));
-        return UdpMember.copy(out);
+        new DatagramSeal().seal(out, ScriptedAgent.keyOf(ping.incarnation()));
+        return ScriptedAgent.copy(out);
     }
 
     private static Arguments malformed(String what, Function<Datagram, ByteBuffer> answer) {
@@ -356,7 +358,7 @@ class UdpHeartbeatTest {
     @ParameterizedTest
     @MethodSource("malformedAnswers")
     void aMalformedDatagramIsCountedAndIgnored(Function<Datagram, ByteBuffer> answer) throws IOException {
-        process.answers(ping -> Optional.of(answer.apply(ping)));
+        process.answerWith(ping -> Optional.of(answer.apply(ping)));
         assertThat(statsAtTheSuspicionOfWhoeverAnswersSo().malformed()).isPositive();
     }
 
@@ -366,41 +368,43 @@ class UdpHeartbeatTest {
     void aNodeWithoutALeaseSendsNothingAndSuspectsNobody() throws IOException {
         // Given
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !process.confirmations().isEmpty());
+        stepped.advanceUntil(() -> !process.confirmations().isEmpty());
         // When its lease has run out
-        watching.withholdTicks();
-        stepped.pass(Duration.ofMillis(ClusterTiming.DEFAULT.nodeLeaseMillis()).plus(STEP));
-        process.forgetHeard();
-        stepped.pass(LEASE.multipliedBy(2));
+        fixture.withholdTicks();
+        stepped.advance(
+                Duration.ofMillis(ClusterTiming.DEFAULT.nodeLeaseMillis()).plus(STEP));
+        process.clearDatagrams();
+        stepped.advance(LEASE.multipliedBy(2));
         // Then
-        assertThat(process.heard()).isEmpty();
-        assertThat(watching.questions()).isEmpty();
-        assertThat(watching.reportsOf(1)).isEmpty();
+        assertThat(process.datagrams()).isEmpty();
+        assertThat(fixture.questions()).isEmpty();
+        assertThat(fixture.reportsOf(1)).isEmpty();
         // When it has one again
-        watching.agreeOnBeats();
-        stepped.pass(INTERVAL.multipliedBy(2));
+        fixture.commitBeats();
+        stepped.advance(INTERVAL.multipliedBy(2));
         // Then
         assertThat(process.confirmations()).isNotEmpty();
-        assertThat(watching.reportsOf(1)).isEmpty();
+        assertThat(fixture.reportsOf(1)).isEmpty();
     }
 
     @Test
     void anAckThatComesWhenTheNodeHasNoLeaseAnyMoreIsNotConfirmed() throws IOException {
         // Given a process whose answer is held back
         List<ByteBuffer> held = new CopyOnWriteArrayList<>();
-        process.answers(ping -> {
+        process.answerWith(ping -> {
             process.ack(ping).ifPresent(held::add);
             return Optional.empty();
         });
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !held.isEmpty());
-        watching.withholdTicks();
-        stepped.pass(Duration.ofMillis(ClusterTiming.DEFAULT.nodeLeaseMillis()).plus(STEP));
+        stepped.advanceUntil(() -> !held.isEmpty());
+        fixture.withholdTicks();
+        stepped.advance(
+                Duration.ofMillis(ClusterTiming.DEFAULT.nodeLeaseMillis()).plus(STEP));
         // When it arrives
-        process.sends(held.getLast(), watching.detector.localAddress().getPort());
+        process.send(held.getLast(), fixture.detector.localAddress().getPort());
         stepped.settle();
         // Then it counts as a sign of life
-        assertThat(watching.detector.stats().acksReceived()).isEqualTo(1);
+        assertThat(fixture.detector.stats().acksReceived()).isEqualTo(1);
         assertThat(process.confirmations()).isEmpty();
     }
 
@@ -411,20 +415,20 @@ class UdpHeartbeatTest {
         // Given
         MonitoredMember member = stepped.member(1);
         stepped.monitor(member);
-        stepped.passUntil(() -> process.confirmations().size() == 2);
+        stepped.advanceUntil(() -> process.confirmations().size() == 2);
         long lastConfirmedNanos = process.confirmations().getLast().atNanos();
         // When
-        stepped.monitor(Watching.revoked(member, LeaveReason.EVICTED));
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        stepped.monitor(DetectorFixture.revoked(member, LeaveReason.EVICTED));
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // Then
         assertThat(Duration.ofNanos(stepped.now() - lastConfirmedNanos)).isBetween(LEASE, LEASE.plus(STEP));
         assertThat(process.confirmations()).hasSize(2);
-        Command.Removal target = watching.reportsOf(1).getFirst();
+        Command.Removal target = fixture.reportsOf(1).getFirst();
         assertThat(target.reason()).isEqualTo(LeaveReason.EVICTED);
         assertThat(target.evidence().probes())
                 .extracting(Evidence.Probe::result)
                 .containsExactly("waited for the revoked lease to expire");
-        assertThat(watching.assignments()).isEmpty();
+        assertThat(fixture.assignments()).isEmpty();
     }
 
     // ---- probes
@@ -432,109 +436,110 @@ class UdpHeartbeatTest {
     @Test
     void aSuccessfulProbeIsReportedToTheNodeThatAskedAndConfirmsNothing() throws IOException {
         // When
-        watching.detector.probe(stepped.member(1), "node-2");
-        stepped.passUntil(() -> !watching.answers().isEmpty());
+        fixture.detector.probe(stepped.member(1), "node-2");
+        stepped.advanceUntil(() -> !fixture.answers().isEmpty());
         // Then
-        assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)));
+        assertThat(fixture.answers())
+                .containsExactly(new DetectorFixture.Answer("node-2", new PeerMessage.ProbeResult(1, 1, true)));
         assertThat(process.probes()).hasSize(1);
-        assertThat(process.heard()).hasSize(1);
-        assertThat(watching.detector.stats().monitored()).isZero();
+        assertThat(process.datagrams()).hasSize(1);
+        assertThat(fixture.detector.stats().monitored()).isZero();
     }
 
     @Test
     void anUnreachableMemberIsReportedToTheNodeThatAskedAfterThreeProbes() throws IOException {
         // Given
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         // When
-        watching.detector.probe(stepped.member(1), "node-2");
-        stepped.passUntil(() -> !watching.answers().isEmpty());
+        fixture.detector.probe(stepped.member(1), "node-2");
+        stepped.advanceUntil(() -> !fixture.answers().isEmpty());
         // Then
-        assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
+        assertThat(fixture.answers())
+                .containsExactly(new DetectorFixture.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
         assertThat(process.probes()).hasSize(3);
     }
 
     @Test
     void aProbeEndsAlthoughTheQuestionIsRepeatedMeanwhile() throws IOException {
         // Given
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         MonitoredMember member = stepped.member(1);
         // When
-        stepped.passUntil(() -> {
-            watching.detector.probe(member, "node-2");
-            return !watching.answers().isEmpty();
+        stepped.advanceUntil(() -> {
+            fixture.detector.probe(member, "node-2");
+            return !fixture.answers().isEmpty();
         });
         // Then
-        assertThat(watching.answers())
-                .containsOnly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
+        assertThat(fixture.answers())
+                .containsOnly(new DetectorFixture.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
     }
 
     @Test
     void aForgedAnswerToAProbeDoesNotCountAsReachingTheMember() throws IOException {
         // Given
-        process.answers(probe -> Optional.of(process.answerTo(probe, UdpMember.keyOf(2))));
+        process.answerWith(probe -> Optional.of(process.answerTo(probe, ScriptedAgent.keyOf(2))));
         // When
-        watching.detector.probe(stepped.member(1), "node-2");
-        stepped.passUntil(() -> !watching.answers().isEmpty());
+        fixture.detector.probe(stepped.member(1), "node-2");
+        stepped.advanceUntil(() -> !fixture.answers().isEmpty());
         // Then
-        assertThat(watching.answers())
-                .containsExactly(new Watching.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
-        assertThat(watching.detector.stats().forged()).isEqualTo(3);
+        assertThat(fixture.answers())
+                .containsExactly(new DetectorFixture.Answer("node-2", new PeerMessage.ProbeResult(1, 1, false)));
+        assertThat(fixture.detector.stats().forged()).isEqualTo(3);
     }
 
     @Test
     void aMemberThatAnotherNodeReachesIsHandedOverAfterTheNextUnansweredPing() throws IOException {
         // Given
-        watching.detector.nodesAre(Watching.live("node-1", "node-2", "node-3"));
-        process.answers(UdpMember::silence);
+        fixture.detector.setLiveNodes(DetectorFixture.live("node-1", "node-2", "node-3"));
+        process.answerWith(ScriptedAgent::silence);
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !watching.questions().isEmpty());
+        stepped.advanceUntil(() -> !fixture.questions().isEmpty());
         // When
-        watching.detector.probed("node-2", List.of(new PeerMessage.ProbeResult(1, 1, false)));
-        watching.detector.probed("node-3", List.of(new PeerMessage.ProbeResult(1, 1, true)));
+        fixture.detector.onProbeResults("node-2", List.of(new PeerMessage.ProbeResult(1, 1, false)));
+        fixture.detector.onProbeResults("node-3", List.of(new PeerMessage.ProbeResult(1, 1, true)));
         stepped.settle();
-        assertThat(watching.assignments()).isEmpty();
-        stepped.passUntil(() -> !watching.assignments().isEmpty());
+        assertThat(fixture.assignments()).isEmpty();
+        stepped.advanceUntil(() -> !fixture.assignments().isEmpty());
         // Then
-        assertThat(watching.assignments())
-                .containsExactly(new Command.Assignment(Watching.GROUP, "m1", 1, 1, "node-3", true));
-        assertThat(watching.reportsOf(1)).isEmpty();
+        assertThat(fixture.assignments())
+                .containsExactly(new Command.Assignment(DetectorFixture.GROUP, "m1", 1, 1, "node-3", true));
+        assertThat(fixture.reportsOf(1)).isEmpty();
     }
 
     @Test
     void aFindingOfAnotherEpochOrOfANodeThatIsDownHandsNobodyOver() throws IOException {
         // Given
-        watching.detector.nodesAre(Watching.live("node-1", "node-3"));
-        process.answers(UdpMember::silence);
+        fixture.detector.setLiveNodes(DetectorFixture.live("node-1", "node-3"));
+        process.answerWith(ScriptedAgent::silence);
         stepped.monitor(stepped.member(1));
-        stepped.passUntil(() -> !watching.questions().isEmpty());
+        stepped.advanceUntil(() -> !fixture.questions().isEmpty());
         // When
-        watching.detector.probed("node-3", List.of(new PeerMessage.ProbeResult(1, 2, true)));
-        watching.detector.probed("node-9", List.of(new PeerMessage.ProbeResult(1, 1, true)));
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        fixture.detector.onProbeResults("node-3", List.of(new PeerMessage.ProbeResult(1, 2, true)));
+        fixture.detector.onProbeResults("node-9", List.of(new PeerMessage.ProbeResult(1, 1, true)));
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // Then
-        assertThat(watching.assignments()).isEmpty();
+        assertThat(fixture.assignments()).isEmpty();
     }
 
     @Test
     void aSilentSeatIsHandedToANodeThatReachesTheMemberAndHasNoSeat() throws IOException {
         // Given seats in the slots 0 to 2, and a node in slot 3
-        watching.detector.nodesAre(Stream.of(0, 1, 2, 3)
+        fixture.detector.setLiveNodes(Stream.of(0, 1, 2, 3)
                 .map(slot -> new NodeRecord(slot, "node-" + (slot + 1), "", "", "", true, 1, 0, 0, -1))
                 .toList());
-        process.answers(UdpMember::silence);
+        process.answerWith(ScriptedAgent::silence);
         MonitoredMember alone = stepped.member(1);
         Member seated = alone.member().withSeats(List.of(new Seat(1, 1), new Seat(0, 1), new Seat(2, 4)));
-        stepped.monitor(MonitoredMember.forSlot(0, Watching.GROUP, seated, alone.policy(), 7));
-        stepped.passUntil(() -> !watching.questions().isEmpty());
+        stepped.monitor(MonitoredMember.forSlot(0, DetectorFixture.GROUP, seated, alone.policy(), 7));
+        stepped.advanceUntil(() -> !fixture.questions().isEmpty());
         // When
-        watching.detector.probed("node-2", List.of(new PeerMessage.ProbeResult(1, 4, true)));
-        watching.detector.probed("node-4", List.of(new PeerMessage.ProbeResult(1, 4, true)));
-        stepped.passUntil(() -> !watching.seatMoves().isEmpty());
+        fixture.detector.onProbeResults("node-2", List.of(new PeerMessage.ProbeResult(1, 4, true)));
+        fixture.detector.onProbeResults("node-4", List.of(new PeerMessage.ProbeResult(1, 4, true)));
+        stepped.advanceUntil(() -> !fixture.seatMoves().isEmpty());
         // Then
-        assertThat(watching.seatMoves()).containsExactly(new Command.SeatMove(Watching.GROUP, "m1", 1, 2, 1, "node-4"));
-        assertThat(watching.assignments()).isEmpty();
+        assertThat(fixture.seatMoves())
+                .containsExactly(new Command.SeatMove(DetectorFixture.GROUP, "m1", 1, 2, 1, "node-4"));
+        assertThat(fixture.assignments()).isEmpty();
     }
 
     // ---- what the state says meanwhile
@@ -544,21 +549,21 @@ class UdpHeartbeatTest {
         // Given
         MonitoredMember member = stepped.member(1);
         stepped.monitor(member);
-        stepped.passUntil(() -> !process.confirmations().isEmpty());
-        stepped.pass(INTERVAL);
-        process.answers(UdpMember::silence);
+        stepped.advanceUntil(() -> !process.confirmations().isEmpty());
+        stepped.advance(INTERVAL);
+        process.answerWith(ScriptedAgent::silence);
         // When
         stepped.monitor(withEpoch(member, 3));
         stepped.monitor(withEpoch(member, 2));
         long takenOverNanos = stepped.now();
-        process.forgetHeard();
-        stepped.passUntil(() -> !watching.reportsOf(1).isEmpty());
+        process.clearDatagrams();
+        stepped.advanceUntil(() -> !fixture.reportsOf(1).isEmpty());
         // Then
         assertThat(process.pings()).allSatisfy(ping -> assertThat(ping.epoch()).isEqualTo(3));
         assertThat(process.pings().getFirst().sequence())
                 .as("it counts anew, in microseconds")
                 .isLessThan(INTERVAL.toNanos() / 1_000);
-        assertThat(watching.reportsOf(1).getFirst().assignmentEpoch()).isEqualTo(3);
+        assertThat(fixture.reportsOf(1).getFirst().assignmentEpoch()).isEqualTo(3);
         long nodeLeaseMillis = ClusterTiming.DEFAULT.drift().waited(ClusterTiming.DEFAULT.nodeLeaseMillis());
         assertThat(Duration.ofNanos(stepped.now() - takenOverNanos))
                 .isBetween(
@@ -571,16 +576,16 @@ class UdpHeartbeatTest {
         // Given
         MonitoredMember member = stepped.member(1);
         stepped.monitor(member);
-        stepped.passUntil(() -> process.confirmations().size() == 2);
-        long lastSequence = process.heard().getLast().sequence();
+        stepped.advanceUntil(() -> process.confirmations().size() == 2);
+        long lastSequence = process.datagrams().getLast().sequence();
         // When
-        stepped.monitor(Watching.withInterval(member, INTERVAL.multipliedBy(2)));
-        process.forgetHeard();
-        stepped.passUntil(() -> process.confirmations().size() == 3);
+        stepped.monitor(DetectorFixture.withInterval(member, INTERVAL.multipliedBy(2)));
+        process.clearDatagrams();
+        stepped.advanceUntil(() -> process.confirmations().size() == 3);
         // Then the same watch goes on, with the new interval and lease
-        assertThat(process.heard().getFirst().sequence()).isGreaterThan(lastSequence);
+        assertThat(process.datagrams().getFirst().sequence()).isGreaterThan(lastSequence);
         assertThat(process.confirmations())
-                .extracting(Heard::millis)
+                .extracting(Received::millis)
                 .containsOnly(LEASE.multipliedBy(2).toMillis());
         assertThat(gaps(process.pings()).getLast())
                 .isBetween(
@@ -592,16 +597,16 @@ class UdpHeartbeatTest {
 
     @Test
     void aMemberAtAnIpv6AddressIsReachedFromTheSameSocket() throws IOException {
-        Watching.assumeIpv6Loopback();
-        try (Watching both = new Watching();
-                UdpMember ipv4 = new UdpMember();
-                UdpMember ipv6 = new UdpMember("::1", System::nanoTime)) {
+        DetectorFixture.assumeIpv6Loopback();
+        try (DetectorFixture both = new DetectorFixture();
+                ScriptedAgent ipv4 = new ScriptedAgent();
+                ScriptedAgent ipv6 = new ScriptedAgent("::1", System::nanoTime)) {
             // When
-            both.detector.monitor(Watching.member(1, HeartbeatMode.UDP, ipv4.address()));
-            both.detector.monitor(Watching.member(6, HeartbeatMode.UDP, ipv6.address()));
+            both.detector.monitor(DetectorFixture.member(1, HeartbeatMode.UDP, ipv4.address()));
+            both.detector.monitor(DetectorFixture.member(6, HeartbeatMode.UDP, ipv6.address()));
             // Then
-            await().atMost(GENEROUS).until(() -> ipv6.confirmations().size() >= MISSES);
-            await().atMost(GENEROUS).until(() -> ipv4.confirmations().size() >= MISSES);
+            await().atMost(TIMEOUT).until(() -> ipv6.confirmations().size() >= MISSES);
+            await().atMost(TIMEOUT).until(() -> ipv4.confirmations().size() >= MISSES);
             assertThat(both.reportsOf(6)).isEmpty();
             assertThat(both.reportsOf(1)).isEmpty();
         }
@@ -610,14 +615,14 @@ class UdpHeartbeatTest {
     @Test
     void aMemberIsFoundByItsHostsNameAndOneWithoutAnAddressIsSilent() throws IOException {
         // Given
-        Tuning tuning = new Tuning(Tuning.usual().random(), UdpHeartbeatTest::lookUp, 16, 16);
-        try (Watching named = new Watching(tuning);
-                UdpMember reached = new UdpMember()) {
+        Tuning tuning = new Tuning(Tuning.defaults().random(), UdpHeartbeatTest::lookUp, 16, 16);
+        try (DetectorFixture named = new DetectorFixture(tuning);
+                ScriptedAgent reached = new ScriptedAgent()) {
             // When
             String port = reached.address().substring(reached.address().lastIndexOf(':'));
-            named.detector.monitor(Watching.member(1, HeartbeatMode.UDP, "web-0.example" + port));
-            named.detector.monitor(Watching.member(2, HeartbeatMode.UDP, "gone.example" + port));
-            named.detector.monitor(Watching.member(3, HeartbeatMode.UDP, "no address"));
+            named.detector.monitor(DetectorFixture.member(1, HeartbeatMode.UDP, "web-0.example" + port));
+            named.detector.monitor(DetectorFixture.member(2, HeartbeatMode.UDP, "gone.example" + port));
+            named.detector.monitor(DetectorFixture.member(3, HeartbeatMode.UDP, "no address"));
             // Then
             assertThat(named.awaitReportOf(2).evidence().probes())
                     .contains(new Evidence.Probe("node-1", "dns", "host name can't be resolved"));

@@ -120,8 +120,8 @@ class DamagedVolumeTest {
     private static void awaitNoted() {
         VolumeCopy volume = new VolumeCopy(directory.resolve(NODE));
         Awaitility.await()
-                .atMost(TestCluster.PATIENCE)
-                .until(() -> volume.noted() == cluster.node(NODE).commitIndex());
+                .atMost(TestCluster.TIMEOUT)
+                .until(() -> volume.watermarkIndex() == cluster.node(NODE).commitIndex());
     }
 
     /** Leaves the directory as it was while the node ran. */
@@ -295,7 +295,7 @@ class DamagedVolumeTest {
                 refused("closed segment: a flipped bit", v -> VolumeCopy.flipMiddle(v.file(CLOSED)), DAMAGED, ADVICE),
                 refused(
                         "closed segment: a flipped bit at its end",
-                        v -> VolumeCopy.flip(v.file(CLOSED), VolumeCopy.content(v.file(CLOSED)) - 1),
+                        v -> VolumeCopy.flip(v.file(CLOSED), VolumeCopy.contentLength(v.file(CLOSED)) - 1),
                         DAMAGED,
                         "is damaged after entry",
                         ADVICE),
@@ -323,12 +323,12 @@ class DamagedVolumeTest {
                         ADVICE),
                 refused(
                         "open segment: a flipped bit in the last entry",
-                        v -> VolumeCopy.flip(v.openSegment(), VolumeCopy.content(v.openSegment()) - 30),
+                        v -> VolumeCopy.flip(v.openSegment(), VolumeCopy.contentLength(v.openSegment()) - 30),
                         DAMAGED,
                         ADVICE),
                 refused(
                         "open segment: cut in the last entry",
-                        v -> VolumeCopy.truncate(v.openSegment(), VolumeCopy.content(v.openSegment()) - 7),
+                        v -> VolumeCopy.truncate(v.openSegment(), VolumeCopy.contentLength(v.openSegment()) - 7),
                         DAMAGED,
                         "its end is missing",
                         ADVICE),
@@ -350,7 +350,7 @@ class DamagedVolumeTest {
                         "its end is missing"),
                 refused(
                         "open segment: zeros in the last entry",
-                        v -> VolumeCopy.zeroFrom(v.openSegment(), VolumeCopy.content(v.openSegment()) - 60),
+                        v -> VolumeCopy.zeroFrom(v.openSegment(), VolumeCopy.contentLength(v.openSegment()) - 60),
                         DAMAGED,
                         "its end is missing"),
                 refused(
@@ -362,16 +362,16 @@ class DamagedVolumeTest {
                 refused(
                         "open segment: something far behind its end",
                         v -> VolumeCopy.write(
-                                v.openSegment(), VolumeCopy.content(v.openSegment()) + 5_000, new byte[] {9}),
+                                v.openSegment(), VolumeCopy.contentLength(v.openSegment()) + 5_000, new byte[] {9}),
                         DAMAGED,
                         ADVICE),
                 mended(
                         "open segment: an unfinished write behind its end",
-                        v -> VolumeCopy.write(v.openSegment(), VolumeCopy.content(v.openSegment()), new byte[] {
+                        v -> VolumeCopy.write(v.openSegment(), VolumeCopy.contentLength(v.openSegment()), new byte[] {
                             90, 8, 3, 16, 4, 40, 1, 1, 1
                         })),
                 mended("open segment: an unfinished write at the end of the file", v -> {
-                    long end = VolumeCopy.content(v.openSegment());
+                    long end = VolumeCopy.contentLength(v.openSegment());
                     VolumeCopy.truncate(v.openSegment(), end);
                     VolumeCopy.write(v.openSegment(), end, new byte[] {90, 8, 3, 16, 4});
                 }));
@@ -429,7 +429,7 @@ class DamagedVolumeTest {
                 }),
                 mended("the last entry of the log, which the snapshot has", v -> {
                     Path open = v.openSegment();
-                    VolumeCopy.truncate(open, VolumeCopy.content(open) - 7);
+                    VolumeCopy.truncate(open, VolumeCopy.contentLength(open) - 7);
                 }),
                 mended("from before there were notes", v -> {
                     Files.delete(v.file("raft\\.reached"));
@@ -469,7 +469,7 @@ class DamagedVolumeTest {
     void aTruncatedEntryThatWasNeverRecordedAsReachedIsDropped() throws Exception {
         VolumeCopy volume = VolumeCopy.of(died, directory.resolve(NODE));
         Files.copy(notes, volume.file("raft\\.reached"), StandardCopyOption.REPLACE_EXISTING);
-        VolumeCopy.truncate(volume.openSegment(), VolumeCopy.content(volume.openSegment()) - 7);
+        VolumeCopy.truncate(volume.openSegment(), VolumeCopy.contentLength(volume.openSegment()) - 7);
 
         assertStartsWithAll(keys - 1);
     }

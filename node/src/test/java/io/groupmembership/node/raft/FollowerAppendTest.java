@@ -61,7 +61,7 @@ class FollowerAppendTest {
 
             assertThat(append(cluster, TERM + 1, 1, TERM + 1)).isEqualTo(AppendResult.SUCCESS);
             assertThat(votes).content().contains("term=" + (TERM + 1));
-            assertThat(cluster.ends()).isEmpty();
+            assertThat(cluster.exits()).isEmpty();
         }
     }
 
@@ -75,7 +75,7 @@ class FollowerAppendTest {
             assertThatThrownBy(() -> append(cluster, TERM + 1, 1, TERM + 1)).hasRootCauseInstanceOf(IOException.class);
             assertThatThrownBy(() -> append(cluster, TERM + 1, 1, TERM + 1)).hasMessageContaining("ended with");
 
-            assertThat(cluster.ends()).singleElement().asString().contains("the new term can't be saved");
+            assertThat(cluster.exits()).singleElement().asString().contains("the new term can't be saved");
             assertThat(follower.division().orElseThrow().getRaftLog().getNextIndex())
                     .isEqualTo(1);
         }
@@ -108,7 +108,7 @@ class FollowerAppendTest {
             await().atMost(Duration.ofSeconds(20))
                     .untilAsserted(
                             () -> assertThat(follower.status().state().peers()).hasSize(2));
-            assertThat(cluster.ends()).isEmpty();
+            assertThat(cluster.exits()).isEmpty();
         }
     }
 

@@ -11,9 +11,9 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.identity.Formation;
+import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.identity.Volume;
+import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.configuration.RaftAdministrator;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.api.RaftState;
@@ -120,7 +120,7 @@ class FormedClusterTest {
         RaftNode behind = start(load("demo-2"));
 
         Awaitility.await("a leader")
-                .atMost(TestCluster.PATIENCE)
+                .atMost(TestCluster.TIMEOUT)
                 .until(() -> behind.status().ready());
         assertThat(behind.configuredNodes()).containsExactlyInAnyOrder("demo-0", "demo-2", "demo-3");
     }
@@ -128,7 +128,7 @@ class FormedClusterTest {
     /** Makes demo-0 the leader, and lets it change the nodes. An election may interrupt either step. */
     private void changeTo(RaftNode... nodes) {
         List<RaftState.Peer> peers = Stream.of(nodes).map(RaftNode::self).toList();
-        Awaitility.await().atMost(TestCluster.PATIENCE).ignoreExceptions().until(() -> {
+        Awaitility.await().atMost(TestCluster.TIMEOUT).ignoreExceptions().until(() -> {
             new RaftAdministrator(leader()).transferLeadership("demo-0").join();
             new RaftAdministrator(leader())
                     .changeConfiguration(Optional.empty(), peers)
@@ -148,7 +148,7 @@ class FormedClusterTest {
         admit(leader(), joiner);
 
         Awaitility.await()
-                .atMost(TestCluster.PATIENCE)
+                .atMost(TestCluster.TIMEOUT)
                 .until(() -> joiner.status().ready());
         assertThat(sent).hasSizeGreaterThan(1);
     }
@@ -162,7 +162,7 @@ class FormedClusterTest {
         RaftNode leader = leader();
 
         List<AppendEntriesRequestProto> sent = failFirstRequestTo(leader == founder ? second : founder);
-        Awaitility.await().atMost(TestCluster.PATIENCE).until(() -> sent.size() > 1);
+        Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> sent.size() > 1);
 
         assertThat(join(founder, "after").incarnation()).isPositive();
         assertThat(sent).noneMatch(AppendEntriesRequestProto::getInitializing);
@@ -193,7 +193,7 @@ class FormedClusterTest {
             assertThat(entries).as("entries until a snapshot").isLessThan(1_000);
             var _ = join(founder, "member-" + entries);
         }
-        try (ForcedPaths forced = new ForcedPaths()) {
+        try (FlushedPaths forced = new FlushedPaths()) {
             admit(founder, start(volume("demo-1", false, 1)));
 
             Path storage = directory.resolve("demo-1").resolve("raft");
@@ -344,7 +344,7 @@ class FormedClusterTest {
 
     @Test
     void aVolumeThatWasNotFormedStartsNoRaftServer() {
-        Volume volume = Volume.open(directory.resolve("demo-0"), "demo-0");
+        VolumeMetadata volume = VolumeMetadata.open(directory.resolve("demo-0"), "demo-0");
         assertThatThrownBy(() ->
                         NodeIdentity.ofVolume(directory.resolve("demo-0"), volume, "127.0.0.1", "127.0.0.1", 7700))
                 .hasMessageContaining("does not belong to a cluster yet");
@@ -384,7 +384,7 @@ class FormedClusterTest {
 
     /** As a process does at its start. */
     private Identity recovered(String nodeId) {
-        ForcedRecovery.finish(load(nodeId).value());
+        RecoveryCompletion.completeIfPending(load(nodeId).value());
         return load(nodeId);
     }
 
@@ -400,7 +400,8 @@ class FormedClusterTest {
 
     private Identity volume(String nodeId, boolean founder, int minimumPeers, long epoch) throws IOException {
         Path data = directory.resolve(nodeId);
-        Volume.open(data, nodeId).form(new Formation(clusterId, "demo", epoch, founder, minimumPeers), data);
+        VolumeMetadata.open(data, nodeId)
+                .form(new ClusterFormation(clusterId, "demo", epoch, founder, minimumPeers), data);
         return load(nodeId);
     }
 
@@ -408,7 +409,8 @@ class FormedClusterTest {
         Path data = directory.resolve(nodeId);
         int basePort = BASE_PORTS.computeIfAbsent(
                 nodeId, _ -> FreePorts.row(NodePorts.ofBase(1).raftAdmin()));
-        return new Identity(NodeIdentity.ofVolume(data, Volume.open(data, nodeId), "127.0.0.1", "127.0.0.1", basePort));
+        return new Identity(
+                NodeIdentity.ofVolume(data, VolumeMetadata.open(data, nodeId), "127.0.0.1", "127.0.0.1", basePort));
     }
 
     private RaftNode start(Identity identity) {

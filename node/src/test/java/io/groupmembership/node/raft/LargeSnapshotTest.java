@@ -63,22 +63,22 @@ class LargeSnapshotTest {
             Files.createDirectories(neverEnded);
 
             // then
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(lines.all())
                             .anySatisfy(line -> assertThat(line).contains(behind, "MD5 mismatch", "in 2 s")));
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(volume.getTmpDir()).isEmptyDirectory());
 
             // when
             flipABitOfEachSnapshot();
 
             // then
-            await().atMost(TestCluster.PATIENCE).until(() -> follower.status().ready());
+            await().atMost(TestCluster.TIMEOUT).until(() -> follower.status().ready());
             assertThat(follower.read(MembershipState::keyCount)).isEqualTo(KEYS);
             assertThat(follower.<byte[]>read(
                             state -> state.kv("default/0").orElseThrow().value()))
                     .isEqualTo(value(rounds));
-            assertThat(cluster.ends()).isEmpty();
+            assertThat(cluster.exits()).isEmpty();
         }
     }
 
@@ -90,7 +90,7 @@ class LargeSnapshotTest {
             for (int key = 0; key < KEYS; key++) {
                 CommandRequest put = new CommandRequest(
                         Optional.empty(), new Command.KvPut("default/" + key, value(round), new KvCondition.Always()));
-                await().atMost(TestCluster.PATIENCE)
+                await().atMost(TestCluster.TIMEOUT)
                         .pollDelay(Duration.ZERO)
                         .pollInSameThread()
                         .ignoreExceptions()

@@ -105,7 +105,7 @@ class RaftNodeTest {
             var division = cluster.node("node-1").division().orElseThrow();
             int shortest = division.properties().minRpcTimeoutMs();
 
-            ElectionTimeout.stretch(division, 4);
+            ElectionTimeout.setFactor(division, 4);
 
             assertThat(division.properties().maxRpcTimeoutMs()).isEqualTo(8 * shortest);
             assertThat(division.properties().minRpcTimeoutMs()).isEqualTo(shortest);
@@ -151,7 +151,7 @@ class RaftNodeTest {
                 views.add(((Result.Joined) joins.results().getFirst()).view());
             }
             assertThat(views).doesNotHaveDuplicates().contains(1L, 900L);
-            assertThat(follower.commitFigures().orElseThrow().batches()).isLessThan(900 / 4);
+            assertThat(follower.commitStats().orElseThrow().batches()).isLessThan(900 / 4);
         }
     }
 
@@ -162,7 +162,7 @@ class RaftNodeTest {
             CompletableFuture<Boolean> told = new CompletableFuture<>();
             node.addListener(new StateListener() {
                 @Override
-                public void snapshotBegins() {
+                public void onSnapshotStart() {
                     told.complete(true);
                 }
             });
@@ -205,10 +205,10 @@ class RaftNodeTest {
                 await(node.submit(join("after-" + i)));
             }
             Awaitility.await()
-                    .atMost(TestCluster.PATIENCE)
+                    .atMost(TestCluster.TIMEOUT)
                     .until(() -> files(snapshots).stream().anyMatch(name -> name.endsWith(".md5")));
             assertThat(members(node)).hasSize(400);
-            assertThat(cluster.ends()).isEmpty();
+            assertThat(cluster.exits()).isEmpty();
         }
     }
 
@@ -216,13 +216,13 @@ class RaftNodeTest {
     void aDivisionThatClosesByItselfEndsTheProcess() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
             RaftNode node = cluster.node(cluster.leader());
-            assertThat(cluster.ends()).isEmpty();
+            assertThat(cluster.exits()).isEmpty();
 
             node.division().orElseThrow().close();
 
             Awaitility.await()
-                    .atMost(TestCluster.PATIENCE)
-                    .until(() -> cluster.ends().stream().anyMatch(end -> end.contains("the Raft division closed")));
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> cluster.exits().stream().anyMatch(end -> end.contains("the Raft division closed")));
         }
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RaftOverTlsTest {
     private static final long LIMIT_SECONDS = 20;
-    private static final Duration PATIENCE = TestCluster.PATIENCE;
+    private static final Duration TIMEOUT = TestCluster.TIMEOUT;
     private static final List<String> NODE_IDS = List.of("node-1", "node-2", "node-3");
 
     private final CertificateAuthority one = TestCertificates.authority("one");
@@ -173,7 +173,7 @@ class RaftOverTlsTest {
             cluster.stop(restarted);
             cluster.start(restarted);
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> cluster.node(restarted).status().ready());
         }
     }
@@ -187,7 +187,7 @@ class RaftOverTlsTest {
             ClusterFile.Node node = cluster.member(nodeId);
             for (int port : List.of(node.peerPort(), node.clientPort(), node.raftAdminPort())) {
                 Awaitility.await()
-                        .atMost(PATIENCE)
+                        .atMost(TIMEOUT)
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> check.holds(port));
             }

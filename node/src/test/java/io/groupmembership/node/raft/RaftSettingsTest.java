@@ -11,7 +11,7 @@ class RaftSettingsTest {
     void noTwoNodesOfAClusterTakeTheirSnapshotsAtTheSameEntry() {
         for (String name : List.of("node-", "demo-")) {
             List<Long> entries = IntStream.rangeClosed(0, 6)
-                    .mapToObj(number -> RaftSettings.untilSnapshot(100_000, name + number))
+                    .mapToObj(number -> RaftSettings.staggeredThreshold(100_000, name + number))
                     .toList();
 
             assertThat(entries)

@@ -7,7 +7,7 @@ import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.raft.commit.BatchSender;
-import io.groupmembership.node.raft.ratis.Reconnection;
+import io.groupmembership.node.raft.ratis.ClientReconnector;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.testing.SilencingRelay;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class SlowAnswersTest {
     private RaftNode leader;
     private SilencingRelay relay;
     private BatchSender sender;
-    private PeerLink link;
+    private PeerMessageSender link;
     private long sequence;
 
     /** Neither of two nodes gives way when it is slow. */
@@ -50,20 +50,20 @@ class SlowAnswersTest {
         String leaderId = cluster.leader();
         leader = cluster.node(leaderId);
         RaftNode follower = cluster.node(cluster.follower());
-        await().atMost(TestCluster.PATIENCE).until(() -> follower.status().ready());
+        await().atMost(TestCluster.TIMEOUT).until(() -> follower.status().ready());
         RaftServer.Division division = follower.division().orElseThrow();
         relay = SilencingRelay.to(cluster.member(leaderId).clientPort());
-        RaftPeer throughRelay = RaftPeer.newBuilder(PeerNames.peer(cluster.member(leaderId)))
+        RaftPeer throughRelay = RaftPeer.newBuilder(RaftPeers.peer(cluster.member(leaderId)))
                 .setClientAddress("127.0.0.1:" + relay.port())
                 .build();
         RaftClient client = RaftClient.newBuilder()
-                .setProperties(RaftSettings.client(TestCluster.PATIENCE))
+                .setProperties(RaftSettings.client(TestCluster.TIMEOUT))
                 .setRaftGroup(RaftGroup.valueOf(division.getGroup().getGroupId(), throughRelay))
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();
-        Reconnection reconnection = new Reconnection(client);
-        sender = new BatchSender(division, client, reconnection, scheduler);
-        link = new PeerLink(division, client, reconnection, _ -> {});
+        ClientReconnector reconnector = new ClientReconnector(client);
+        sender = new BatchSender(division, client, reconnector, scheduler);
+        link = new PeerMessageSender(division, client, reconnector, _ -> {});
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ class SlowAnswersTest {
     }
 
     private CompletableFuture<BatchSender.Reply> barrierAmongBeats() {
-        var _ = scheduler.scheduleWithFixedDelay(() -> link.tellLeader(BEAT), 0, 100, TimeUnit.MILLISECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(() -> link.sendToLeader(BEAT), 0, 100, TimeUnit.MILLISECONDS);
         sequence++;
         return sender.send(
                 ByteString.copyFrom(EntryCodec.encode(new Batch(1, sequence, sequence, List.of()))), () -> true);
@@ -85,7 +85,7 @@ class SlowAnswersTest {
     void aBarrierIsAnsweredAlthoughEveryBeatIsLate() {
         relay.delayAnswers(Duration.ofMillis(1_100));
 
-        assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.PATIENCE);
+        assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.TIMEOUT);
         assertThat(relay.connections()).as("connections through the relay").isPositive();
     }
 
@@ -94,14 +94,14 @@ class SlowAnswersTest {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         leader.addListener(new StateListener() {
             @Override
-            public void applied(long logIndex) {
+            public void onApplied(long logIndex) {
                 await().dontCatchUncaughtExceptions()
-                        .atMost(TestCluster.PATIENCE.multipliedBy(2))
+                        .atMost(TestCluster.TIMEOUT.multipliedBy(2))
                         .until(() -> ended.isDone() || leader.status().state().lastLogIndex() > logIndex);
             }
         });
         try {
-            assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.PATIENCE);
+            assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.TIMEOUT);
         } finally {
             ended.complete(null);
         }
@@ -109,11 +109,11 @@ class SlowAnswersTest {
 
     @Test
     void aConnectionThatFallsSilentIsReplaced() {
-        assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.PATIENCE);
+        assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.TIMEOUT);
 
         relay.silenceOpenConnections();
 
-        assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.PATIENCE);
+        assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.TIMEOUT);
         assertThat(relay.connections()).isGreaterThan(1);
     }
 }

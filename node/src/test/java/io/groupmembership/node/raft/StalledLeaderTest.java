@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.node.raft.progress.Part;
+import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.protocol.api.RaftState;
 import java.nio.file.Path;
@@ -32,19 +32,19 @@ class StalledLeaderTest {
             RaftNode other = cluster.node(cluster.follower());
             stuck.addListener(new StateListener() {
                 @Override
-                public void applied(long logIndex) {
+                public void onApplied(long logIndex) {
                     released.join();
                 }
             });
             try {
                 awaitWrite(other);
-                awaitStall(stuck, Part.STATE_MACHINE);
+                awaitStall(stuck, Subsystem.STATE_MACHINE);
                 assertThat(stuck.status().isLeader()).isFalse();
             } finally {
                 released.complete(null);
             }
 
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .until(() -> stuck.status().state().stall() == null);
             awaitWrite(stuck);
         }
@@ -54,9 +54,9 @@ class StalledLeaderTest {
     void aNodeWhoseLeaderLoopIsStuckGivesWayAndIsNotElectedUntilTheLoopTurns() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             RaftNode stuck = cluster.node(cluster.leader());
-            stuck.turned(Part.LEADER_LOOP, Duration.ZERO);
-            awaitStall(stuck, Part.LEADER_LOOP);
-            await().atMost(TestCluster.PATIENCE).until(() -> !stuck.status().isLeader());
+            stuck.recordLoopIteration(Subsystem.LEADER_LOOP, Duration.ZERO);
+            awaitStall(stuck, Subsystem.LEADER_LOOP);
+            await().atMost(TestCluster.TIMEOUT).until(() -> !stuck.status().isLeader());
 
             // only the stuck node has the last entry when the leader is gone, so nobody else can be elected
             String leader = cluster.leader();
@@ -69,16 +69,16 @@ class StalledLeaderTest {
             cluster.stop(leader);
             cluster.start(behind);
             await().during(Duration.ofSeconds(3))
-                    .atMost(TestCluster.PATIENCE)
+                    .atMost(TestCluster.TIMEOUT)
                     .until(() -> !stuck.status().isLeader());
 
-            stuck.turned(Part.LEADER_LOOP, Duration.ofHours(1));
+            stuck.recordLoopIteration(Subsystem.LEADER_LOOP, Duration.ofHours(1));
             awaitWrite(stuck);
         }
     }
 
-    private static void awaitStall(RaftNode node, Part part) {
-        await().atMost(TestCluster.PATIENCE)
+    private static void awaitStall(RaftNode node, Subsystem part) {
+        await().atMost(TestCluster.TIMEOUT)
                 .until(
                         () -> Optional.ofNullable(node.status().state().stall()).map(RaftState.Stall::part),
                         Optional.of(part.word())::equals);
@@ -86,7 +86,7 @@ class StalledLeaderTest {
 
     private static void awaitWrite(RaftNode node) {
         Command up = new Command.NodeUp("n", "http://h:1", "h:1", NodeRecord.hashKey("n", "http://h:1", "test"));
-        await().atMost(TestCluster.PATIENCE)
+        await().atMost(TestCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() ->
                         node.submit(new CommandRequest(Optional.empty(), up)).get(10, TimeUnit.SECONDS) != null);

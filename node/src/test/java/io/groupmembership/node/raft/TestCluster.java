@@ -28,14 +28,14 @@ import org.awaitility.Awaitility;
 
 /** Real Raft servers in one process, on loopback and free ports. */
 public final class TestCluster implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path directory;
     private final Duration electionTimeout;
     private final ClusterFile cluster;
     private final Function<String, Optional<ReloadingTls>> tls;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
-    private final List<String> ends = new CopyOnWriteArrayList<>();
+    private final List<String> exits = new CopyOnWriteArrayList<>();
 
     public TestCluster(Path directory, int size) throws IOException {
         this(directory, size, Duration.ofMillis(300));
@@ -91,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
                 new Settings(nodeId, directory, electionTimeout, maxFormatLevel),
                 tls.apply(nodeId),
                 (code, line) -> {
-                    ends.add(nodeId + ": " + line);
+                    exits.add(nodeId + ": " + line);
                     throw new IllegalStateException("ended with " + code + ": " + line);
                 });
         node.start();
@@ -100,8 +100,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** The nodes that would have ended their process, and why. */
-    public List<String> ends() {
-        return List.copyOf(ends);
+    public List<String> exits() {
+        return List.copyOf(exits);
     }
 
     public TestCluster startAll() {
@@ -121,7 +121,7 @@ public final class TestCluster implements AutoCloseable {
     void register() {
         Command up =
                 new Command.NodeUp("node-1", "http://h:1", "h:1", NodeRecord.hashKey("node-1", "http://h:1", "test"));
-        Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             node(leader()).submit(new CommandRequest(Optional.empty(), up)).join();
             return true;
         });
@@ -146,7 +146,7 @@ public final class TestCluster implements AutoCloseable {
 
     public String leader() {
         return Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () -> nodes.entrySet().stream()
                                 .filter(e -> e.getValue().status().isLeader()
@@ -159,10 +159,10 @@ public final class TestCluster implements AutoCloseable {
 
     /** Reads on all nodes; one that meets an election does write. */
     void awaitReadsThatWriteNothing() {
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             long before = lastIndex();
             for (int i = 0; i < 60; i++) {
-                node(nodeIds().get(i % nodeIds().size())).barrier().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                node(nodeIds().get(i % nodeIds().size())).barrier().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             return lastIndex() == before;
         });

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /** A copy of a node's directory, its files, and what can happen to them. */
 record VolumeCopy(Path data) {
-    private static final int NOTED_INDEX = 24;
-    private static final int NOTE_BYTES = 512;
+    private static final int WATERMARK_INDEX_OFFSET = 24;
+    private static final int WATERMARK_SLOT_BYTES = 512;
 
     /** Puts a copy of a directory, whose files may be in use, in the place of another. */
     static VolumeCopy of(Path from, Path to) throws IOException {
@@ -36,9 +36,10 @@ record VolumeCopy(Path data) {
     }
 
     /** The index up to which the node has noted its log. */
-    long noted() throws IOException {
+    long watermarkIndex() throws IOException {
         ByteBuffer notes = ByteBuffer.wrap(Files.readAllBytes(file("raft.reached")));
-        return Math.max(notes.getLong(NOTED_INDEX), notes.getLong(NOTE_BYTES + NOTED_INDEX));
+        return Math.max(
+                notes.getLong(WATERMARK_INDEX_OFFSET), notes.getLong(WATERMARK_SLOT_BYTES + WATERMARK_INDEX_OFFSET));
     }
 
     // ---- files
@@ -77,7 +78,7 @@ record VolumeCopy(Path data) {
     }
 
     static void flipMiddle(Path file) throws IOException {
-        flip(file, content(file) / 2);
+        flip(file, contentLength(file) / 2);
     }
 
     static void truncate(Path file, long length) throws IOException {
@@ -87,7 +88,7 @@ record VolumeCopy(Path data) {
     }
 
     static void halve(Path file) throws IOException {
-        truncate(file, content(file) / 2);
+        truncate(file, contentLength(file) / 2);
     }
 
     /** What a disk shows that had given out the space and not yet written into it. */
@@ -100,7 +101,7 @@ record VolumeCopy(Path data) {
     }
 
     static void zeroSecondHalf(Path file) throws IOException {
-        zeroFrom(file, content(file) / 2);
+        zeroFrom(file, contentLength(file) / 2);
     }
 
     static void write(Path file, long offset, byte... content) throws IOException {
@@ -111,7 +112,7 @@ record VolumeCopy(Path data) {
     }
 
     /** The length without the zeros at the end. */
-    static long content(Path file) throws IOException {
+    static long contentLength(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = bytes.length;
         while (end > 0 && bytes[end - 1] == 0) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.certificates.CertificateAuthority;
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class NodeTlsTest {
 
     private void assertRefused(String words) {
         assertThatThrownBy(() -> NodeTls.of(Optional.of(directory)))
-                .isInstanceOf(IdentityException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageStartingWith("gm.tls-dir: ")
                 .hasMessageContaining(words);
     }

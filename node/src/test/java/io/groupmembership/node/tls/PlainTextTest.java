@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +36,7 @@ class PlainTextTest {
     @ValueSource(strings = {"0.0.0.0", "::", "10.0.0.1"})
     void elsewhereItSaysWhichSettingToSet(String bind) {
         assertThatThrownBy(() -> PlainText.check(false, bind, false))
-                .isInstanceOf(IdentityException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContainingAll(bind, "gm.tls-dir", "gm.bind=127.0.0.1", "gm.insecure=true");
         assertThatCode(() -> PlainText.check(true, bind, false)).doesNotThrowAnyException();
     }

@@ -5,7 +5,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.monitor.MemberKeys;
+import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.api.BatchJoinResponse;
 import io.groupmembership.protocol.api.JoinResponse;
@@ -23,7 +23,7 @@ final class JoinAnswers {
     }
 
     static JoinResponse response(
-            GroupKey group, Joiner joiner, Result.Joined joined, MemberKeys keys, boolean outlasts) {
+            GroupKey group, Joiner joiner, Result.Joined joined, MemberKeyProvider keys, boolean outlasts) {
         return new JoinResponse(
                 group.namespace(),
                 group.name(),
@@ -36,7 +36,7 @@ final class JoinAnswers {
     }
 
     private static JoinResponse.Heartbeat heartbeat(
-            GroupKey group, Joiner joiner, Result.Joined joined, MemberKeys keys) {
+            GroupKey group, Joiner joiner, Result.Joined joined, MemberKeyProvider keys) {
         String mode = joiner.spec().mode().word();
         if (joiner.spec().mode() != HeartbeatMode.UDP) {
             return new JoinResponse.Heartbeat(mode, null, null);
@@ -47,7 +47,7 @@ final class JoinAnswers {
     }
 
     /** One answer for each joiner of a batch, in order, each with the status that a single join would return. */
-    static BatchJoinResponse batch(GroupKey group, List<Joiner> joiners, List<Result> results, MemberKeys keys) {
+    static BatchJoinResponse batch(GroupKey group, List<Joiner> joiners, List<Result> results, MemberKeyProvider keys) {
         List<BatchJoinResponse.Result> answers = new ArrayList<>(joiners.size());
         for (int i = 0; i < joiners.size(); i++) {
             answers.add(answer(group, joiners.get(i), results.get(i), keys));
@@ -55,7 +55,8 @@ final class JoinAnswers {
         return new BatchJoinResponse(answers);
     }
 
-    private static BatchJoinResponse.Result answer(GroupKey group, Joiner joiner, Result result, MemberKeys keys) {
+    private static BatchJoinResponse.Result answer(
+            GroupKey group, Joiner joiner, Result result, MemberKeyProvider keys) {
         return switch (result) {
             case Result.Joined joined ->
                 new BatchJoinResponse.Result(status(joined), response(group, joiner, joined, keys, false), null);

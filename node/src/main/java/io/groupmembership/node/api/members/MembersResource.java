@@ -8,7 +8,7 @@ import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.http.CollectedBody;
 import io.groupmembership.node.http.RequestHeaders;
 import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.monitor.MemberKeys;
+import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.groupmembership.protocol.api.BatchJoinRequest;
@@ -57,12 +57,12 @@ public class MembersResource {
             Thread.ofVirtual().name("gm-parse-", 0).factory());
 
     private final Joins joins;
-    private final MemberKeys keys;
+    private final MemberKeyProvider keys;
     private final Amendments amendments;
     private final Leaves leaves;
     private final PodsWithoutAgent pods;
 
-    MembersResource(Joins joins, MemberKeys keys, Amendments amendments, Leaves leaves, PodsWithoutAgent pods) {
+    MembersResource(Joins joins, MemberKeyProvider keys, Amendments amendments, Leaves leaves, PodsWithoutAgent pods) {
         this.joins = joins;
         this.keys = keys;
         this.amendments = amendments;

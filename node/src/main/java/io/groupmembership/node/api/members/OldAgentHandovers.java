@@ -120,7 +120,7 @@ class OldAgentHandovers implements StateListener {
     }
 
     @Override
-    public void replaced(MembershipState state) {
+    public void onStateReplaced(MembershipState state) {
         synchronized (rule) {
             rule.forgetAll();
         }

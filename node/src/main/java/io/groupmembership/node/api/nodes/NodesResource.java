@@ -77,7 +77,7 @@ public class NodesResource {
         return reads.read(http, state -> new Committed(state.nodes(), state.level()))
                 .thenCompose(committed -> {
                     Map<String, CompletableFuture<Optional<FormatSupport>>> answers =
-                            replica.formatSupport(ANSWER_LIMIT);
+                            replica.queryFormatSupport(ANSWER_LIMIT);
                     return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                             .thenApply(_ -> nodes(committed, replica.status(), answers));
                 });

@@ -46,9 +46,7 @@ public class Reads {
     }
 
     private <T> CompletableFuture<T> lookUpHere(Function<MembershipState, T> reader) {
-        return replica.readAtOnce(reader)
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> readHere(reader));
+        return replica.tryRead(reader).map(CompletableFuture::completedFuture).orElseGet(() -> readHere(reader));
     }
 
     /** Reads this node's state, with or without a majority. */

@@ -16,27 +16,27 @@ package io.groupmembership.node.raft.commit;
 record BatchLinger(int expected, long committedNanos, long graceNanos, long writingNanos) {
     static final BatchLinger NONE = new BatchLinger(0, 0, 0, 0);
 
-    private static final int FEWEST_CALLERS = 3;
-    private static final long LONGEST_GRACE_NANOS = 10_000_000;
-    private static final long LONGEST_NANOS = 50_000_000;
+    private static final int MIN_CALLERS = 3;
+    private static final long MAX_GRACE_NANOS = 10_000_000;
+    private static final long MAX_LINGER_NANOS = 50_000_000;
 
     /** The wait while the answers are being written. The grace is half of the time that the last batch took. */
     static BatchLinger after(int answered, int queued, long sentNanos, long nowNanos) {
         int callers = Math.min(answered + queued, GroupCommit.MAX_REQUESTS);
-        return callers < FEWEST_CALLERS
+        return callers < MIN_CALLERS
                 ? NONE
                 : new BatchLinger(
-                        callers, nowNanos, Math.min((nowNanos - sentNanos) / 2, LONGEST_GRACE_NANOS), LONGEST_NANOS);
+                        callers, nowNanos, Math.min((nowNanos - sentNanos) / 2, MAX_GRACE_NANOS), MAX_LINGER_NANOS);
     }
 
     /** The wait once all answers are written. */
-    BatchLinger written(long nowNanos) {
+    BatchLinger afterWriting(long nowNanos) {
         return new BatchLinger(expected, committedNanos, graceNanos, nowNanos - committedNanos);
     }
 
     /** Zero if the batch is due. */
-    long leftNanos(int queued, long nowNanos) {
-        long waitNanos = Math.min(graceNanos + 2 * writingNanos, LONGEST_NANOS);
+    long remainingNanos(int queued, long nowNanos) {
+        long waitNanos = Math.min(graceNanos + 2 * writingNanos, MAX_LINGER_NANOS);
         return queued >= expected ? 0 : Math.max(0, committedNanos + waitNanos - nowNanos);
     }
 }

@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft.commit;
 
-import io.groupmembership.node.raft.ratis.DirectRequests;
+import io.groupmembership.node.raft.ratis.ClientReconnector;
 import io.groupmembership.node.raft.ratis.ElectionTimeout;
-import io.groupmembership.node.raft.ratis.Reconnection;
+import io.groupmembership.node.raft.ratis.SameThreadRequests;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import java.io.IOException;
 import java.io.Serial;
@@ -36,18 +36,18 @@ import org.slf4j.LoggerFactory;
 public final class BatchSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BatchSender.class);
     private static final long RETRY_MILLIS = 20;
-    private static final long ATTEMPT_MILLIS = 2_000;
+    private static final long ATTEMPT_TIMEOUT_MILLIS = 2_000;
 
     /** A leader that loses its majority steps down long before, which ends the wait. */
-    private static final long TERM_MILLIS = 60_000;
+    private static final long IN_TERM_TIMEOUT_MILLIS = 60_000;
 
     private final RaftServer.Division division;
     private final RaftClient client;
-    private final Reconnection reconnection;
+    private final ClientReconnector reconnector;
     private final RaftGroupId groupId;
     private final ClientId clientId = ClientId.randomId();
     private final ScheduledExecutorService scheduler;
-    private final Map<Long, Attempt> underWay = new ConcurrentHashMap<>();
+    private final Map<Long, Attempt> inFlight = new ConcurrentHashMap<>();
 
     /** @param results the encoded results of the batch, and the index of its log entry */
     public record Reply(ByteString results, long logIndex) {}
@@ -67,9 +67,9 @@ public final class BatchSender implements AutoCloseable {
     public BatchSender(
             RaftServer.Division division,
             RaftClient client,
-            Reconnection reconnection,
+            ClientReconnector reconnector,
             ScheduledExecutorService scheduler) {
-        this.reconnection = reconnection;
+        this.reconnector = reconnector;
         this.division = division;
         this.client = client;
         this.groupId = division.getGroup().getGroupId();
@@ -79,27 +79,27 @@ public final class BatchSender implements AutoCloseable {
     /**
      * Sends a batch.
      *
-     * @param wanted whether anyone is still waiting; checked before each attempt
+     * @param stillAwaited whether anyone is still waiting; checked before each attempt
      * @return fails only with {@link UnavailableException}, once nobody waits any more
      */
-    public CompletableFuture<Reply> send(ByteString batch, BooleanSupplier wanted) {
+    public CompletableFuture<Reply> send(ByteString batch, BooleanSupplier stillAwaited) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        attempt(Message.valueOf(batch), wanted, reply);
+        attempt(Message.valueOf(batch), stillAwaited, reply);
         return reply;
     }
 
-    private void attempt(Message batch, BooleanSupplier wanted, CompletableFuture<Reply> reply) {
+    private void attempt(Message batch, BooleanSupplier stillAwaited, CompletableFuture<Reply> reply) {
         if (reply.isDone()) {
             return;
         }
-        if (!wanted.getAsBoolean()) {
+        if (!stillAwaited.getAsBoolean()) {
             reply.completeExceptionally(new UnavailableException("no answer from the leader in time", true));
             return;
         }
         RaftPeerId leader = division.getInfo().getLeaderId();
         // a joining node learns who leads before it knows the leader's address
         if (leader == null || division.getRaftConf().getPeer(leader) == null) {
-            retry(batch, wanted, reply);
+            retry(batch, stillAwaited, reply);
             return;
         }
         long callId = CallId.getAndIncrement();
@@ -107,28 +107,28 @@ public final class BatchSender implements AutoCloseable {
         CompletableFuture<RaftClientReply> sent = sendTo(leader, callId, batch);
         // a late answer counts too: if commits are slow, the answer to the next attempt is just as late
         var _ = sent.thenAccept(answer -> {
-            reconnection.answered(leader);
+            reconnector.onReply(leader);
             if (answer.isSuccess()) {
                 reply.complete(new Reply(answer.getMessage().getContent(), answer.getLogIndex()));
             }
         });
         CompletableFuture<RaftClientReply> inTime = sent.copy();
-        underWay.put(callId, new Attempt(leader, inTime));
-        var _ = inTime.orTimeout(ATTEMPT_MILLIS * ElectionTimeout.factor(division), TimeUnit.MILLISECONDS)
+        inFlight.put(callId, new Attempt(leader, inTime));
+        var _ = inTime.orTimeout(ATTEMPT_TIMEOUT_MILLIS * ElectionTimeout.factor(division), TimeUnit.MILLISECONDS)
                 .whenComplete((answer, failure) -> {
-                    underWay.remove(callId);
+                    inFlight.remove(callId);
                     if (failure == null && answer.isSuccess()) {
                         return;
                     }
                     if (failure != null) {
                         LOG.debug("a batch did not reach {}", leader, failure);
                         if (!leader.equals(division.getId()) && !(causeOf(failure) instanceof SupersededException)) {
-                            reconnection.failed(leader, sentNanos, causeOf(failure));
+                            reconnector.onFailure(leader, sentNanos, causeOf(failure));
                         }
                     } else {
                         LOG.debug("{} refused a batch", leader, answer.getException());
                     }
-                    retry(batch, wanted, reply);
+                    retry(batch, stillAwaited, reply);
                 });
     }
 
@@ -142,7 +142,7 @@ public final class BatchSender implements AutoCloseable {
                     new UnavailableException("this node does not lead in term " + term + "; nothing was done", false));
         }
         return sendTo(division.getId(), CallId.getAndIncrement(), Message.valueOf(batch))
-                .orTimeout(TERM_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(IN_TERM_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(answer -> {
                     if (!answer.isSuccess()) {
                         throw new CompletionException(answer.getException());
@@ -155,9 +155,9 @@ public final class BatchSender implements AutoCloseable {
      * Stops waiting for other nodes: a paused or disconnected one may not answer for a long time. Returns at once,
      * because it runs on a thread of Ratis.
      */
-    public void leaderIs(RaftPeerId leader) {
+    public void onLeaderChanged(RaftPeerId leader) {
         try {
-            scheduler.execute(() -> underWay.values().forEach(attempt -> {
+            scheduler.execute(() -> inFlight.values().forEach(attempt -> {
                 if (!attempt.to.equals(leader)) {
                     attempt.sent.completeExceptionally(new SupersededException(leader + " leads now"));
                 }
@@ -178,7 +178,7 @@ public final class BatchSender implements AutoCloseable {
                 .build();
         try {
             if (leader.equals(division.getId())) {
-                return DirectRequests.submit(division.getRaftServer(), request);
+                return SameThreadRequests.submit(division.getRaftServer(), request);
             }
             client.getClientRpc()
                     .addRaftPeers(List.copyOf(division.getRaftConf().getAllPeers()));
@@ -188,9 +188,9 @@ public final class BatchSender implements AutoCloseable {
         }
     }
 
-    private void retry(Message batch, BooleanSupplier wanted, CompletableFuture<Reply> reply) {
+    private void retry(Message batch, BooleanSupplier stillAwaited, CompletableFuture<Reply> reply) {
         try {
-            var _ = scheduler.schedule(() -> attempt(batch, wanted, reply), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = scheduler.schedule(() -> attempt(batch, stillAwaited, reply), RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             reply.completeExceptionally(new UnavailableException("this node is shutting down", true));
         }

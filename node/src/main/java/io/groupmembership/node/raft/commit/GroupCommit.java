@@ -56,11 +56,11 @@ public final class GroupCommit implements AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
-    private final ArrayDeque<Reader> readers = new ArrayDeque<>();
+    private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
+    private final ArrayDeque<PendingRead> readers = new ArrayDeque<>();
     private long queuedBytes;
-    private @Nullable UnderWay underWay;
-    private BatchLinger gathering = BatchLinger.NONE;
+    private @Nullable InFlightBatch inFlight;
+    private BatchLinger linger = BatchLinger.NONE;
     private long lastSequence;
     private long lastSweepNanos = System.nanoTime();
     private long batches;
@@ -80,7 +80,7 @@ public final class GroupCommit implements AutoCloseable {
          * @param settled completes once this node has applied the batch, or has given it up
          * @return for each request, why it is refused
          */
-        List<Optional<RuntimeException>> refusals(List<CommandRequest> batch, CompletableFuture<?> settled);
+        List<Optional<RuntimeException>> admit(List<CommandRequest> batch, CompletableFuture<?> settled);
     }
 
     /**
@@ -91,13 +91,14 @@ public final class GroupCommit implements AutoCloseable {
      */
     public record Limits(int requests, long bytes, long timeoutNanos) {}
 
-    private record Waiting(
+    private record PendingWrite(
             CommandRequest request, CompletableFuture<Result> result, long deadlineNanos, int bytes, Executor loop) {}
 
-    private record Reader(CompletableFuture<Void> done, long deadlineNanos) {}
+    private record PendingRead(CompletableFuture<Void> done, long deadlineNanos) {}
 
     /** @param full whether requests were left in the queue */
-    private record UnderWay(List<Waiting> requests, List<Reader> readers, long deadlineNanos, boolean full) {}
+    private record InFlightBatch(
+            List<PendingWrite> requests, List<PendingRead> readers, long deadlineNanos, boolean full) {}
 
     /**
      * @param origin a random number, new at each start
@@ -122,18 +123,18 @@ public final class GroupCommit implements AutoCloseable {
 
     public CompletableFuture<Result> submit(CommandRequest request) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        Waiting waiting = new Waiting(
+        PendingWrite waiting = new PendingWrite(
                 request,
                 result,
                 System.nanoTime() + limits.timeoutNanos,
                 CommandSize.estimate(request.command()),
                 EventLoops.current());
-        int room = StateSizeEstimator.mayGrow(request.command()) ? 1 : 2;
+        int limitFactor = StateSizeEstimator.mayGrow(request.command()) ? 1 : 2;
         lock.lock();
         try {
             RuntimeException refusal = refusal(
                     queue.size(),
-                    queue.size() / room < limits.requests && queuedBytes / room < limits.bytes,
+                    queue.size() / limitFactor < limits.requests && queuedBytes / limitFactor < limits.bytes,
                     "requests");
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
@@ -148,7 +149,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     public CompletableFuture<Void> barrier() {
-        Reader reader = new Reader(new CompletableFuture<>(), System.nanoTime() + limits.timeoutNanos);
+        PendingRead reader = new PendingRead(new CompletableFuture<>(), System.nanoTime() + limits.timeoutNanos);
         lock.lock();
         try {
             RuntimeException refusal = refusal(readers.size(), readers.size() < limits.requests, "reads");
@@ -165,7 +166,7 @@ public final class GroupCommit implements AutoCloseable {
 
     /** Wakes the thread, unless the answer to a batch or the end of the gathering will wake it. */
     private void wakeWhenIdle() {
-        if (underWay == null && (queue.size() == 1 || gatheringNanos() == 0)) {
+        if (inFlight == null && (queue.size() == 1 || lingerNanos() == 0)) {
             changed.signal();
         }
     }
@@ -177,11 +178,10 @@ public final class GroupCommit implements AutoCloseable {
         return hasRoom ? null : new OverloadedException(waiting + " " + what + " are already waiting; try again later");
     }
 
-    public CommitFigures figures() {
+    public CommitStats stats() {
         lock.lock();
         try {
-            return new CommitFigures(
-                    batches, requests, queue.size(), underWay == null ? 0 : 1, answered, answeredNanos);
+            return new CommitStats(batches, requests, queue.size(), inFlight == null ? 0 : 1, answered, answeredNanos);
         } finally {
             lock.unlock();
         }
@@ -190,16 +190,16 @@ public final class GroupCommit implements AutoCloseable {
     private void run() {
         while (true) {
             List<Runnable> expired = new ArrayList<>();
-            UnderWay next = null;
+            InFlightBatch next = null;
             lock.lock();
             try {
                 sweepWhenDue(expired);
                 while (!closed && !hasWork() && expired.isEmpty()) {
-                    if (underWay == null && queue.isEmpty()) {
+                    if (inFlight == null && queue.isEmpty()) {
                         // nobody waits
                         changed.await();
                     } else {
-                        var _ = changed.awaitNanos(underWay == null ? gatheringNanos() : SWEEP_NANOS);
+                        var _ = changed.awaitNanos(inFlight == null ? lingerNanos() : SWEEP_NANOS);
                     }
                     sweepWhenDue(expired);
                 }
@@ -207,8 +207,8 @@ public final class GroupCommit implements AutoCloseable {
                     return;
                 }
                 if (hasWork()) {
-                    next = take();
-                    underWay = next;
+                    next = takeBatch();
+                    inFlight = next;
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -219,64 +219,64 @@ public final class GroupCommit implements AutoCloseable {
             }
             if (next != null) {
                 CompletableFuture<Void> settled = new CompletableFuture<>();
-                admitted(next, settled).ifPresent(content -> send(content, settled));
+                applyAdmission(next, settled).ifPresent(content -> send(content, settled));
             }
         }
     }
 
     /** Runs without the lock, because the admission may wait for the state. Empty if nothing is left to send. */
-    private Optional<UnderWay> admitted(UnderWay taken, CompletableFuture<Void> settled) {
-        List<Optional<RuntimeException>> refusals =
-                admission.refusals(taken.requests.stream().map(Waiting::request).toList(), settled);
-        List<Waiting> admitted = new ArrayList<>(refusals.size());
+    private Optional<InFlightBatch> applyAdmission(InFlightBatch taken, CompletableFuture<Void> settled) {
+        List<Optional<RuntimeException>> refusals = admission.admit(
+                taken.requests.stream().map(PendingWrite::request).toList(), settled);
+        List<PendingWrite> admitted = new ArrayList<>(refusals.size());
         for (int i = 0; i < refusals.size(); i++) {
-            Waiting waiting = taken.requests.get(i);
+            PendingWrite waiting = taken.requests.get(i);
             refusals.get(i).ifPresentOrElse(waiting.result::completeExceptionally, () -> admitted.add(waiting));
         }
         lock.lock();
         try {
-            underWay = admitted.isEmpty() && taken.readers.isEmpty()
+            inFlight = admitted.isEmpty() && taken.readers.isEmpty()
                     ? null
-                    : new UnderWay(admitted, taken.readers, taken.deadlineNanos, taken.full);
-            batches += underWay == null ? 0 : 1;
+                    : new InFlightBatch(admitted, taken.readers, taken.deadlineNanos, taken.full);
+            batches += inFlight == null ? 0 : 1;
             requests += admitted.size();
-            return Optional.ofNullable(underWay);
+            return Optional.ofNullable(inFlight);
         } finally {
             lock.unlock();
         }
     }
 
     private boolean hasWork() {
-        return underWay == null && !(queue.isEmpty() && readers.isEmpty()) && gatheringNanos() == 0;
+        return inFlight == null && !(queue.isEmpty() && readers.isEmpty()) && lingerNanos() == 0;
     }
 
     /** Reads don't wait: they use the log only if the quicker way has failed. */
-    private long gatheringNanos() {
-        return readers.isEmpty() ? gathering.leftNanos(queue.size(), System.nanoTime()) : 0;
+    private long lingerNanos() {
+        return readers.isEmpty() ? linger.remainingNanos(queue.size(), System.nanoTime()) : 0;
     }
 
-    private UnderWay take() {
-        List<Waiting> taken = takeRequests();
+    private InFlightBatch takeBatch() {
+        List<PendingWrite> taken = takeRequests();
         long deadline = taken.isEmpty() ? Long.MIN_VALUE : taken.getLast().deadlineNanos;
-        List<Reader> waitingReaders = List.copyOf(readers);
+        List<PendingRead> waitingReaders = List.copyOf(readers);
         readers.clear();
         if (!waitingReaders.isEmpty()) {
             long last = waitingReaders.getLast().deadlineNanos;
             deadline = taken.isEmpty() || last - deadline > 0 ? last : deadline;
         }
-        return new UnderWay(taken, waitingReaders, deadline, !queue.isEmpty());
+        return new InFlightBatch(taken, waitingReaders, deadline, !queue.isEmpty());
     }
 
-    /** Takes as many as fit into a batch, by their {@link Precedence}. The batch is in the order of arrival. */
-    private List<Waiting> takeRequests() {
-        List<Waiting> all = List.copyOf(queue);
+    /** Takes as many as fit into a batch, by their {@link CommandPriority}. The batch is in the order of arrival. */
+    private List<PendingWrite> takeRequests() {
+        List<PendingWrite> all = List.copyOf(queue);
         queue.clear();
         if (all.size() <= MAX_REQUESTS && queuedBytes <= MAX_BYTES) {
             queuedBytes = 0;
             return all;
         }
-        BitSet first =
-                Precedence.first(all.stream().map(one -> one.request.command()).toList());
+        BitSet first = CommandPriority.prioritized(
+                all.stream().map(one -> one.request.command()).toList());
         IntStream rest = IntStream.range(0, all.size()).filter(i -> !first.get(i));
         BitSet chosen = new BitSet();
         int bytes = 0;
@@ -292,21 +292,21 @@ public final class GroupCommit implements AutoCloseable {
         return chosen.stream().mapToObj(all::get).toList();
     }
 
-    private Waiting dequeue() {
-        Waiting first = queue.remove();
+    private PendingWrite dequeue() {
+        PendingWrite first = queue.remove();
         queuedBytes -= first.bytes;
         return first;
     }
 
-    private void send(UnderWay content, CompletableFuture<Void> settled) {
+    private void send(InFlightBatch content, CompletableFuture<Void> settled) {
         long sequence = ++lastSequence;
         long sentNanos = System.nanoTime();
         Batch batch = new Batch(
                 origin,
                 sequence,
                 sequence,
-                content.requests.stream().map(Waiting::request).toList());
-        var _ = encoded(batch)
+                content.requests.stream().map(PendingWrite::request).toList());
+        var _ = encode(batch)
                 .thenCompose(bytes ->
                         sender.send(bytes, () -> System.nanoTime() - content.deadlineNanos < 0 && !closed))
                 .whenComplete((reply, failure) -> {
@@ -315,7 +315,7 @@ public final class GroupCommit implements AutoCloseable {
                     } else {
                         settled.complete(null);
                     }
-                    BatchLinger next = ended(content, sentNanos);
+                    BatchLinger next = onBatchEnded(content, sentNanos);
                     if (failure == null) {
                         complete(content, reply);
                     } else if (BatchSender.causeOf(failure) instanceof IllegalArgumentException refused) {
@@ -326,34 +326,34 @@ public final class GroupCommit implements AutoCloseable {
                         content.readers.forEach(GroupCommit::fail);
                     }
                     if (!next.equals(BatchLinger.NONE)) {
-                        whenWritten(content, () -> shorten(next));
+                        whenWritten(content, () -> shortenLinger(next));
                     }
                 });
     }
 
-    private BatchLinger ended(UnderWay content, long sentNanos) {
+    private BatchLinger onBatchEnded(InFlightBatch content, long sentNanos) {
         lock.lock();
         try {
-            underWay = null;
+            inFlight = null;
             answered++;
             long now = System.nanoTime();
             answeredNanos += now - sentNanos;
-            gathering = content.full
+            linger = content.full
                     ? BatchLinger.NONE
                     : BatchLinger.after(content.requests.size(), queue.size(), sentNanos, now);
             if (!queue.isEmpty() || !readers.isEmpty()) {
                 changed.signal();
             }
-            return gathering;
+            return linger;
         } finally {
             lock.unlock();
         }
     }
 
     /** Each answer is a task on the event loop of its request. */
-    private static void whenWritten(UnderWay content, Runnable then) {
+    private static void whenWritten(InFlightBatch content, Runnable then) {
         List<Executor> loops =
-                content.requests.stream().map(Waiting::loop).distinct().toList();
+                content.requests.stream().map(PendingWrite::loop).distinct().toList();
         AtomicInteger left = new AtomicInteger(loops.size() + 1);
         Runnable countDown = () -> {
             if (left.decrementAndGet() == 0) {
@@ -365,11 +365,11 @@ public final class GroupCommit implements AutoCloseable {
         countDown.run();
     }
 
-    private void shorten(BatchLinger begun) {
+    private void shortenLinger(BatchLinger begun) {
         lock.lock();
         try {
-            if (underWay == null && gathering.equals(begun)) {
-                gathering = begun.written(System.nanoTime());
+            if (inFlight == null && linger.equals(begun)) {
+                linger = begun.afterWriting(System.nanoTime());
                 if (!queue.isEmpty()) {
                     changed.signal();
                 }
@@ -380,7 +380,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** Fails with an IllegalArgumentException if nodes could not read the batch. The API's limits prevent that. */
-    private static CompletableFuture<ByteString> encoded(Batch batch) {
+    private static CompletableFuture<ByteString> encode(Batch batch) {
         try {
             return CompletableFuture.completedFuture(UnsafeByteOperations.unsafeWrap(EntryCodec.encode(batch)));
         } catch (IllegalArgumentException e) {
@@ -388,7 +388,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private void complete(UnderWay content, BatchSender.Reply reply) {
+    private void complete(InFlightBatch content, BatchSender.Reply reply) {
         if (!content.requests.isEmpty()) {
             List<Result> results = ResultCodec.decode(reply.results().toByteArray());
             for (int i = 0; i < content.requests.size(); i++) {
@@ -419,29 +419,29 @@ public final class GroupCommit implements AutoCloseable {
         }
         lastSweepNanos = now;
         while (!queue.isEmpty() && now - queue.peek().deadlineNanos >= 0) {
-            Waiting waiting = dequeue();
+            PendingWrite waiting = dequeue();
             expired.add(() -> waiting.result.completeExceptionally(
                     new UnavailableException(NO_MAJORITY + "; nothing was done", false)));
         }
         while (!readers.isEmpty() && now - readers.peek().deadlineNanos >= 0) {
-            Reader reader = readers.remove();
+            PendingRead reader = readers.remove();
             expired.add(() -> fail(reader));
         }
-        if (underWay != null) {
-            underWay.requests.stream()
+        if (inFlight != null) {
+            inFlight.requests.stream()
                     .filter(waiting -> now - waiting.deadlineNanos >= 0 && !waiting.result.isDone())
                     .forEach(waiting -> expired.add(() -> fail(waiting)));
-            underWay.readers.stream()
+            inFlight.readers.stream()
                     .filter(reader -> now - reader.deadlineNanos >= 0 && !reader.done.isDone())
                     .forEach(reader -> expired.add(() -> fail(reader)));
         }
     }
 
-    private static void fail(Waiting waiting) {
+    private static void fail(PendingWrite waiting) {
         waiting.result.completeExceptionally(new UnavailableException(NO_MAJORITY + "; the outcome is unknown", true));
     }
 
-    private static void fail(Reader reader) {
+    private static void fail(PendingRead reader) {
         reader.done.completeExceptionally(new UnavailableException(NO_MAJORITY, false));
     }
 
@@ -452,8 +452,8 @@ public final class GroupCommit implements AutoCloseable {
     /** Refuses waiting and new requests. */
     @Override
     public void close() {
-        List<Waiting> refused;
-        List<Reader> refusedReaders;
+        List<PendingWrite> refused;
+        List<PendingRead> refusedReaders;
         lock.lock();
         try {
             closed = true;
@@ -476,10 +476,10 @@ public final class GroupCommit implements AutoCloseable {
      * @param batches log entries sent, including empty ones for reads
      * @param requests the requests in them
      * @param queued requests that wait for a batch
-     * @param underWay batches that wait for an answer
+     * @param inFlight batches that wait for an answer
      * @param answered batches that were committed or failed
      * @param answeredNanos the total time that these took
      */
-    public record CommitFigures(
-            long batches, long requests, int queued, int underWay, long answered, long answeredNanos) {}
+    public record CommitStats(
+            long batches, long requests, int queued, int inFlight, long answered, long answeredNanos) {}
 }

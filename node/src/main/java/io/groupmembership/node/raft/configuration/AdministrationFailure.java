@@ -19,7 +19,7 @@ final class AdministrationFailure {
 
     static RuntimeException of(Throwable failure) {
         return switch (failure) {
-            case ReconfigurationInProgressException _ -> new RefusedException(ConfigurationCheck.UNDER_WAY);
+            case ReconfigurationInProgressException _ -> new RefusedException(ConfigurationCheck.CHANGE_IN_PROGRESS);
             case ReconfigurationTimeoutException _ ->
                 new RefusedException("the new peer did not answer, or did not catch up in time");
             case SetConfigurationException e -> new RefusedException("Raft refused: " + e.getMessage());

@@ -28,40 +28,44 @@ final class ConfigurationSteps {
     /**
      * The configuration after the next step.
      *
-     * @param takingPart the peerIds that the leader hears from and that have nearly caught up
+     * @param healthyPeers the peerIds that the leader hears from and that have nearly caught up
      * @param leader the peerId of the leader
      * @return empty if the configuration is the wanted one
      */
     static Optional<List<RaftState.Peer>> next(
-            List<RaftState.Peer> now, List<RaftState.Peer> wanted, Set<String> takingPart, String leader) {
+            List<RaftState.Peer> current, List<RaftState.Peer> wanted, Set<String> healthyPeers, String leader) {
         List<RaftState.Peer> joining =
-                wanted.stream().filter(peer -> !now.contains(peer)).toList();
+                wanted.stream().filter(peer -> !current.contains(peer)).toList();
         Set<String> takenAddresses =
                 joining.stream().map(RaftState.Peer::address).collect(Collectors.toSet());
-        List<RaftState.Peer> leaving = now.stream()
+        List<RaftState.Peer> leaving = current.stream()
                 .filter(peer -> !wanted.contains(peer))
                 .sorted(Comparator.comparing(peer -> peer.peerId().equals(leader)))
                 .toList();
         return leaving.stream()
-                .filter(peer -> !takingPart.contains(peer.peerId())
-                        || (takenAddresses.contains(peer.address()) && hasMajority(without(now, peer), takingPart)))
+                .filter(peer -> !healthyPeers.contains(peer.peerId())
+                        || (takenAddresses.contains(peer.address())
+                                && hasMajority(without(current, peer), healthyPeers)))
                 .findFirst()
-                .map(peer -> without(now, peer))
-                .or(() -> joining.stream().findFirst().map(peer -> with(now, peer)))
-                .or(() -> leaving.stream().findFirst().map(peer -> without(now, peer)));
+                .map(peer -> without(current, peer))
+                .or(() -> joining.stream().findFirst().map(peer -> with(current, peer)))
+                .or(() -> leaving.stream().findFirst().map(peer -> without(current, peer)));
     }
 
-    private static boolean hasMajority(List<RaftState.Peer> peers, Set<String> takingPart) {
-        return peers.stream().filter(peer -> takingPart.contains(peer.peerId())).count() > peers.size() / 2;
+    private static boolean hasMajority(List<RaftState.Peer> peers, Set<String> healthyPeers) {
+        return peers.stream()
+                        .filter(peer -> healthyPeers.contains(peer.peerId()))
+                        .count()
+                > peers.size() / 2;
     }
 
-    private static List<RaftState.Peer> with(List<RaftState.Peer> now, RaftState.Peer joining) {
-        List<RaftState.Peer> next = new ArrayList<>(now);
+    private static List<RaftState.Peer> with(List<RaftState.Peer> current, RaftState.Peer joining) {
+        List<RaftState.Peer> next = new ArrayList<>(current);
         next.add(joining);
         return List.copyOf(next);
     }
 
-    private static List<RaftState.Peer> without(List<RaftState.Peer> now, RaftState.Peer leaving) {
-        return now.stream().filter(peer -> !peer.equals(leaving)).toList();
+    private static List<RaftState.Peer> without(List<RaftState.Peer> current, RaftState.Peer leaving) {
+        return current.stream().filter(peer -> !peer.equals(leaving)).toList();
     }
 }

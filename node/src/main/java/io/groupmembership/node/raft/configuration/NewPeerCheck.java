@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 record NewPeerCheck(RaftNode raft) {
     /** How long a new peer has to start: it may have been formed just now. */
-    private static final Duration START_LIMIT = Duration.ofSeconds(15);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
     /** What a new peer says about itself. */
     private record NewPeer(String nodeId, FormatSupport formats) {}
@@ -35,10 +35,10 @@ record NewPeerCheck(RaftNode raft) {
         if (peers.isEmpty()) {
             return;
         }
-        List<NewPeer> answers = peers.stream().map(this::ask).toList();
+        List<NewPeer> answers = peers.stream().map(this::awaitFormats).toList();
         for (RaftState.Peer peer : peers) {
-            raft.lackOfRoom(peer, START_LIMIT).join().ifPresent(lack -> {
-                throw new RefusedException(lack);
+            raft.capacityRefusal(peer, START_TIMEOUT).join().ifPresent(refusal -> {
+                throw new RefusedException(refusal);
             });
         }
         // first, so that a refusal need not wait for the hold
@@ -60,14 +60,14 @@ record NewPeerCheck(RaftNode raft) {
         }
     }
 
-    private NewPeer ask(RaftState.Peer peer) {
+    private NewPeer awaitFormats(RaftState.Peer peer) {
         String leaderId = PeerId.nodeId(raft.self().peerId());
         String nodeId = PeerId.nodeId(peer.peerId());
-        long deadlineNanos = System.nanoTime() + START_LIMIT.toNanos();
-        NewPeerPorts.await(leaderId, peer, START_LIMIT);
+        long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
+        NewPeerPortCheck.await(leaderId, peer, START_TIMEOUT);
         while (true) {
             Optional<FormatSupport> formats =
-                    raft.formatSupport(peer, FormatGate.ANSWER_LIMIT).join();
+                    raft.formatSupport(peer, FormatGate.QUERY_TIMEOUT).join();
             if (formats.isPresent()) {
                 return new NewPeer(nodeId, formats.get());
             }
@@ -77,7 +77,7 @@ record NewPeerCheck(RaftNode raft) {
                                 + ": check that it was formed for this cluster, and its TLS settings",
                         false);
             }
-            NewPeerPorts.pause();
+            NewPeerPortCheck.sleepBeforeRetry();
         }
     }
 }

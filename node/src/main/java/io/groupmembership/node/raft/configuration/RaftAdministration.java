@@ -28,7 +28,7 @@ public interface RaftAdministration {
     CompletableFuture<RaftState> recover(long recoveryEpoch);
 
     /** Lets this node serve clients if the cluster has this size, although it was formed for a larger one. */
-    void settleFor(int peers);
+    void acceptClusterSize(int peers);
 
     /** Transfers leadership to a node in the configuration. */
     CompletableFuture<Void> transferLeadership(String nodeId);

@@ -2,8 +2,8 @@ package io.groupmembership.node.raft.configuration;
 
 import io.groupmembership.node.raft.DivisionStatus;
 import io.groupmembership.node.raft.LeadershipTransfer;
-import io.groupmembership.node.raft.PeerNames;
 import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.node.raft.RaftPeers;
 import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
@@ -31,15 +31,15 @@ import org.apache.ratis.server.RaftServer;
  */
 public final class RaftAdministrator implements RaftAdministration {
     /** A peer that was silent for longer does not count towards the majority after a change. */
-    private static final Duration REACHABLE = Duration.ofSeconds(2);
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
 
     /** The limit for a new peer, which has to fetch a snapshot first. */
-    private static final Duration CHANGE_LIMIT = Duration.ofSeconds(90);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(90);
 
     /** A follower that is further behind has to fetch a snapshot, or needs a long time to catch up. */
-    private static final long CAUGHT_UP_ENTRIES = 10_000;
+    private static final long MAX_LAG_ENTRIES = 10_000;
 
-    private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(3);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftNode raft;
 
@@ -53,9 +53,9 @@ public final class RaftAdministrator implements RaftAdministration {
     @Override
     public CompletableFuture<RaftState> changeConfiguration(
             Optional<List<String>> expectedPeerIds, List<RaftState.Peer> peers) {
-        return onLeader((server, division) -> {
+        return runOnLeader((server, division) -> {
             if (!changing.compareAndSet(false, true)) {
-                throw new RefusedException(ConfigurationCheck.UNDER_WAY);
+                throw new RefusedException(ConfigurationCheck.CHANGE_IN_PROGRESS);
             }
             return CompletableFuture.completedFuture(expectedPeerIds)
                     .thenCompose(expected -> begin(server, division, expected, peers))
@@ -77,21 +77,22 @@ public final class RaftAdministrator implements RaftAdministration {
                         !before.oldPeers().isEmpty(),
                         expectedPeerIds,
                         wanted,
-                        takingPart(before),
+                        healthyPeers(before),
                         before.peerId())
                 .<CompletableFuture<RaftState>>map(
                         refusal -> CompletableFuture.failedFuture(new RefusedException(refusal)))
                 .orElseGet(() -> checkNewPeers(before, wanted)
-                        .thenCompose(_ -> step(server, division, wanted, System.nanoTime() + CHANGE_LIMIT.toNanos()))
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(afterSomeSteps(
+                        .thenCompose(
+                                _ -> runSteps(server, division, wanted, System.nanoTime() + CHANGE_TIMEOUT.toNanos()))
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withPartialResult(
                                 BatchSender.causeOf(failure),
                                 before,
                                 raft.status().state()))));
     }
 
-    private CompletableFuture<Void> checkNewPeers(RaftState now, List<RaftState.Peer> wanted) {
+    private CompletableFuture<Void> checkNewPeers(RaftState current, List<RaftState.Peer> wanted) {
         List<RaftState.Peer> added =
-                wanted.stream().filter(peer -> !now.peers().contains(peer)).toList();
+                wanted.stream().filter(peer -> !current.peers().contains(peer)).toList();
         return CompletableFuture.runAsync(() -> new NewPeerCheck(raft).await(added), Thread::startVirtualThread);
     }
 
@@ -99,13 +100,13 @@ public final class RaftAdministrator implements RaftAdministration {
      * Makes the remaining steps to the wanted configuration. Ratis refuses each step until the previous one is
      * committed in its own term.
      */
-    private CompletableFuture<RaftState> step(
+    private CompletableFuture<RaftState> runSteps(
             RaftServer server, RaftServer.Division division, List<RaftState.Peer> wanted, long deadlineNanos) {
-        RaftState now = raft.status().state();
+        RaftState current = raft.status().state();
         Optional<List<RaftState.Peer>> next =
-                ConfigurationSteps.next(now.peers(), wanted, takingPart(now), now.peerId());
+                ConfigurationSteps.next(current.peers(), wanted, healthyPeers(current), current.peerId());
         if (next.isEmpty()) {
-            return CompletableFuture.completedFuture(now);
+            return CompletableFuture.completedFuture(current);
         }
         SetConfigurationRequest request = new SetConfigurationRequest(
                 ClientId.randomId(),
@@ -115,21 +116,21 @@ public final class RaftAdministrator implements RaftAdministration {
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                         .setServersInCurrentConf(
-                                now.peers().stream().map(PeerNames::peer).toList())
+                                current.peers().stream().map(RaftPeers::peer).toList())
                         .setServersInNewConf(
-                                next.get().stream().map(PeerNames::peer).toList())
+                                next.get().stream().map(RaftPeers::peer).toList())
                         .build());
         Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
         // Ratis completes the future while it holds the lock that the next step needs
-        return answered(() -> server.setConfigurationAsync(request), left)
-                .thenComposeAsync(_ -> step(server, division, wanted, deadlineNanos), Thread::startVirtualThread);
+        return call(() -> server.setConfigurationAsync(request), left)
+                .thenComposeAsync(_ -> runSteps(server, division, wanted, deadlineNanos), Thread::startVirtualThread);
     }
 
     /**
      * Adds the new configuration to a refusal if some steps were made: otherwise a refusal means that nothing was
      * changed.
      */
-    private static Throwable afterSomeSteps(Throwable failure, RaftState before, RaftState after) {
+    private static Throwable withPartialResult(Throwable failure, RaftState before, RaftState after) {
         return failure instanceof RefusedException && !after.peers().equals(before.peers())
                 ? new RefusedException(failure.getMessage() + "; the configuration is now "
                         + after.peers().stream().map(RaftState.Peer::peerId).toList())
@@ -137,38 +138,39 @@ public final class RaftAdministrator implements RaftAdministration {
     }
 
     /** The peerIds that the leader has heard from recently and that have nearly caught up, including its own. */
-    private Set<String> takingPart(RaftState now) {
+    private Set<String> healthyPeers(RaftState current) {
         Map<String, DivisionStatus.Follower> followers = raft.knownFollowers();
-        Set<String> takingPart = new HashSet<>(Set.of(now.peerId()));
-        for (RaftState.Peer peer : now.peers()) {
-            DivisionStatus.Follower follower = followers.get(PeerNames.nodeId(RaftPeerId.valueOf(peer.peerId())));
+        Set<String> healthyPeers = new HashSet<>(Set.of(current.peerId()));
+        for (RaftState.Peer peer : current.peers()) {
+            DivisionStatus.Follower follower = followers.get(RaftPeers.nodeId(RaftPeerId.valueOf(peer.peerId())));
             if (follower != null
-                    && follower.silence().compareTo(REACHABLE) < 0
-                    && follower.lacks() < CAUGHT_UP_ENTRIES) {
-                takingPart.add(peer.peerId());
+                    && follower.silence().compareTo(MAX_SILENCE) < 0
+                    && follower.missingEntries() < MAX_LAG_ENTRIES) {
+                healthyPeers.add(peer.peerId());
             }
         }
-        return takingPart;
+        return healthyPeers;
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(String nodeId) {
-        return onLeader((server, division) -> {
+        return runOnLeader((server, division) -> {
             RaftPeerId target = raft.status().state().peers().stream()
                     .map(peer -> RaftPeerId.valueOf(peer.peerId()))
-                    .filter(peerId -> PeerNames.nodeId(peerId).equals(nodeId))
+                    .filter(peerId -> RaftPeers.nodeId(peerId).equals(nodeId))
                     .findFirst()
                     .orElseThrow(() -> new RefusedException(nodeId + " is not in the configuration"));
             if (target.equals(division.getId())) {
                 return CompletableFuture.completedFuture(null);
             }
-            return answered(() -> LeadershipTransfer.to(target, server, division, TRANSFER_LIMIT), TRANSFER_LIMIT);
+            return call(
+                    () -> LeadershipTransfer.transferTo(target, server, division, TRANSFER_TIMEOUT), TRANSFER_TIMEOUT);
         });
     }
 
     @Override
-    public void settleFor(int peers) {
-        raft.settleFor(peers);
+    public void acceptClusterSize(int peers) {
+        raft.acceptClusterSize(peers);
     }
 
     @Override
@@ -188,10 +190,10 @@ public final class RaftAdministrator implements RaftAdministration {
     }
 
     private interface Action<T> {
-        CompletableFuture<T> on(RaftServer server, RaftServer.Division division) throws IOException;
+        CompletableFuture<T> run(RaftServer server, RaftServer.Division division) throws IOException;
     }
 
-    private <T> CompletableFuture<T> onLeader(Action<T> action) {
+    private <T> CompletableFuture<T> runOnLeader(Action<T> action) {
         Optional<RaftServer> server = raft.server();
         Optional<RaftServer.Division> division = raft.division();
         if (server.isEmpty() || division.isEmpty()) {
@@ -204,7 +206,7 @@ public final class RaftAdministrator implements RaftAdministration {
                     .orElseGet(() -> new UnavailableException("no node leads now", false)));
         }
         try {
-            return action.on(server.get(), division.get());
+            return action.run(server.get(), division.get());
         } catch (RefusedException e) {
             return CompletableFuture.failedFuture(e);
         } catch (IOException e) {
@@ -221,14 +223,14 @@ public final class RaftAdministrator implements RaftAdministration {
      * Completes if Ratis reports success. Otherwise fails with the exception that {@link AdministrationFailure}
      * returns.
      */
-    private static CompletableFuture<Void> answered(Request request, Duration limit) {
+    private static CompletableFuture<Void> call(Request request, Duration timeout) {
         CompletableFuture<RaftClientReply> reply;
         try {
             reply = request.send();
         } catch (IOException | RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        return reply.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).handle((answer, failure) -> {
+        return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).handle((answer, failure) -> {
             if (failure != null) {
                 throw AdministrationFailure.of(BatchSender.causeOf(failure));
             }

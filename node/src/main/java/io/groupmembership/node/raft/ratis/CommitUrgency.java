@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class CommitUrgency {
     /** Longer than most commits take, and much shorter than the time between two ticks. */
-    static final long LASTS_NANOS = 20_000_000;
+    static final long URGENT_NANOS = 20_000_000;
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile long untilNanos;
@@ -36,7 +36,7 @@ public final class CommitUrgency {
     }
 
     /** A batch without requests is a barrier for reads. */
-    public void appending(Batch batch, long nowNanos) {
+    public void onAppend(Batch batch, long nowNanos) {
         if (batch.requests().isEmpty() || !batch.requests().stream().allMatch(CommitUrgency::changesKey)) {
             raise(nowNanos);
         }
@@ -51,7 +51,7 @@ public final class CommitUrgency {
     /** Somebody is about to wait for a commit. */
     void raise(long nowNanos) {
         boolean was = isUrgent(nowNanos);
-        untilNanos = nowNanos + LASTS_NANOS;
+        untilNanos = nowNanos + URGENT_NANOS;
         if (!was) {
             listeners.forEach(Runnable::run);
         }

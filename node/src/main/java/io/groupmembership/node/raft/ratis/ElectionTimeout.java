@@ -9,8 +9,8 @@ import org.apache.ratis.server.RaftServer;
 public final class ElectionTimeout {
     private ElectionTimeout() {}
 
-    public static void stretch(RaftServer.Division division, int factor) {
-        RatisInternals.setLongestTimeout(
+    public static void setFactor(RaftServer.Division division, int factor) {
+        RatisInternals.setMaxTimeout(
                 division, division.properties().minRpcTimeout().multiply(2.0 * factor));
     }
 

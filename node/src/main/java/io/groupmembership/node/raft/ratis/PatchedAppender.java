@@ -24,24 +24,24 @@ import org.jspecify.annotations.Nullable;
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
  * busy is lost.) Commits without {@link CommitUrgency} wait a few milliseconds for the next entry.
  *
- * <p>It also carries out what {@link FollowerSilence} and {@link LostAnswer} decide, and leaves snapshots to {@link
+ * <p>It also carries out what {@link FollowerReconnectPolicy} and {@link LostReplyDetector} decide, and leaves snapshots to {@link
  * SnapshotSender}.
  */
 final class PatchedAppender extends GrpcLogAppender {
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+    private static final Duration CONNECTION_CHECK_INTERVAL = Duration.ofMillis(500);
 
     /** The longest that an entry waits for the answer to earlier ones: other nodes may be far away. */
-    private static final long GATHERING_MILLIS = 5;
+    private static final long LINGER_MILLIS = 5;
 
     /** How long after an entry was sent the news of its commit may wait for the next one. */
-    private static final long QUIET_MILLIS = 5;
+    private static final long COMMIT_DELAY_MILLIS = 5;
 
     private final SnapshotSender snapshots = new SnapshotSender(this);
-    private final LostAnswer lostAnswer = new LostAnswer();
+    private final LostReplyDetector lostReply = new LostReplyDetector();
     private final AwaitForSignal signal;
     private final CommitUrgency urgency;
     /** Only the appender's thread changes this. It looks for work once more after it has cleared it. */
-    private volatile boolean quiet;
+    private volatile boolean delayingCommit;
     /** Used by the appender's thread only. */
     private long lastCommitSent = -1;
 
@@ -65,7 +65,7 @@ final class PatchedAppender extends GrpcLogAppender {
             if (!isRunning()) {
                 throw e;
             }
-            FailedAppender.replace(this, e);
+            AppenderReplacement.replace(this, e);
         } finally {
             reconnecting.interrupt();
             urgency.removeListener(wake);
@@ -75,17 +75,17 @@ final class PatchedAppender extends GrpcLogAppender {
     /** Ratis calls this for each entry, answer and commit. */
     @Override
     public void notifyLogAppender() {
-        if (!isQuiet() || shouldSendAppendEntries()) {
+        if (!isDelayingCommit() || shouldSendAppendEntries()) {
             signal.signal();
         }
     }
 
-    private boolean isQuiet() {
-        return quiet && !urgency.isUrgent(System.nanoTime());
+    private boolean isDelayingCommit() {
+        return delayingCommit && !urgency.isUrgent(System.nanoTime());
     }
 
-    private PeerRpc peers() {
-        return (PeerRpc) getServer().getRaftServer().getServerRpc();
+    private PatchedServerRpc peers() {
+        return (PatchedServerRpc) getServer().getRaftServer().getServerRpc();
     }
 
     /** The super constructor calls this too. */
@@ -109,19 +109,19 @@ final class PatchedAppender extends GrpcLogAppender {
         if (needsSnapshot) {
             return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
         }
-        repeatIfLost();
-        if (!heartbeat && gatheringMillis() > 0) {
+        resendIfReplyLost();
+        if (!heartbeat && lingerMillis() > 0) {
             return null;
         }
         if (heartbeat || shouldSendAppendEntries()) {
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
             if (request != null && request.getEntriesCount() > 0) {
-                quiet = !urgency.isUrgent(System.nanoTime());
+                delayingCommit = !urgency.isUrgent(System.nanoTime());
             }
             return request;
         }
         long commitIndex = getRaftLog().getLastCommittedIndex();
-        if (commitIndex == lastCommitSent || isQuiet() || hasUncommitted() || hasPendingDataRequests()) {
+        if (commitIndex == lastCommitSent || isDelayingCommit() || hasUncommitted() || hasPendingDataRequests()) {
             return null;
         }
         lastCommitSent = commitIndex;
@@ -133,13 +133,13 @@ final class PatchedAppender extends GrpcLogAppender {
         if (needsSnapshot) {
             return getHeartbeatWaitTimeMs();
         }
-        long gathering = gatheringMillis();
-        long millis = gathering > 0 ? gathering : super.getWaitTimeMs();
-        if (!quiet) {
+        long linger = lingerMillis();
+        long millis = linger > 0 ? linger : super.getWaitTimeMs();
+        if (!delayingCommit) {
             return millis;
         }
-        long left = QUIET_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
-        quiet = left > 0;
+        long left = COMMIT_DELAY_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
+        delayingCommit = left > 0;
         return Math.min(millis, left);
     }
 
@@ -147,9 +147,9 @@ final class PatchedAppender extends GrpcLogAppender {
      * How much longer to gather entries; the follower's answer ends it too. Each request costs both nodes dozens of
      * thread switches, however many entries it has.
      */
-    private long gatheringMillis() {
+    private long lingerMillis() {
         return hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0
-                ? GATHERING_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs()
+                ? LINGER_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs()
                 : 0;
     }
 
@@ -158,19 +158,19 @@ final class PatchedAppender extends GrpcLogAppender {
      * followers. This needs its own thread, because a full connection blocks the appender without a limit.
      */
     private void reconnectWhileSilent() {
-        FollowerSilence silence = new FollowerSilence(System.nanoTime());
+        FollowerReconnectPolicy policy = new FollowerReconnectPolicy(System.nanoTime());
         try {
             while (isRunning()) {
-                silence.stretch(ElectionTimeout.factor(getServer()));
+                policy.setTimeoutFactor(ElectionTimeout.factor(getServer()));
                 long stored = getFollower().getMatchIndex();
-                if (silence.needsNewConnections(
+                if (policy.checkReconnect(
                         Duration.ofMillis(getFollower().getLastRpcResponseTime().elapsedTimeMs()),
-                        stored + snapshots.answeredParts(),
+                        stored + snapshots.acknowledgedChunks(),
                         stored < getRaftLog().getFlushIndex(),
                         System.nanoTime())) {
                     peers().reconnect(getFollowerId());
                 }
-                Thread.sleep(BETWEEN_LOOKS);
+                Thread.sleep(CONNECTION_CHECK_INTERVAL);
             }
         } catch (InterruptedException _) {
             // the appender has ended
@@ -188,10 +188,10 @@ final class PatchedAppender extends GrpcLogAppender {
         return null;
     }
 
-    private void repeatIfLost() {
+    private void resendIfReplyLost() {
         long sent = getFollower().getNextIndex() - 1;
         boolean nothingFollows = !hasPendingDataRequests() && !hasAppendEntries();
-        if (lostAnswer.needsRepeat(sent, getFollower().getMatchIndex(), nothingFollows, System.nanoTime())) {
+        if (lostReply.checkResend(sent, getFollower().getMatchIndex(), nothingFollows, System.nanoTime())) {
             getFollower().decreaseNextIndex(sent);
         }
     }

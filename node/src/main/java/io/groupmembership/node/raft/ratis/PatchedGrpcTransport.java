@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
  * Ratis's gRPC, with this package's workarounds. It flushes data to the disk before others rely on it ({@link
- * ForcedReplies}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead connections ({@link
- * Unanswered}, {@link FollowerSilence}), and keeps followers from getting lost ({@link JoiningNode}, {@link
- * UnknownCandidate}, {@link FailedAppender}).
+ * FlushBeforeReplyPatch}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead connections ({@link
+ * VoteReconnectPolicy}, {@link FollowerReconnectPolicy}), and keeps followers from getting lost ({@link JoiningNodePatch}, {@link
+ * UnknownCandidatePatch}, {@link AppenderReplacement}).
  *
  * <p>Public, with a public constructor, because Ratis creates it by name.
  */
@@ -31,19 +31,19 @@ public final class PatchedGrpcTransport implements RpcType {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
         RatisInternals.resolve();
-        ForcedReplies replies = new ForcedReplies();
+        FlushBeforeReplyPatch replies = new FlushBeforeReplyPatch();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // the pings free what a dead connection has left on the server
             NettyServerBuilder server =
-                    builder.keepAliveTime(1, TimeUnit.MINUTES).callExecutor(CallThreads.INSTANCE);
+                    builder.keepAliveTime(1, TimeUnit.MINUTES).callExecutor(GrpcCallExecutors.INSTANCE);
             return types.contains(GrpcServices.Type.SERVER)
-                    ? PositionService.answer(
+                    ? LogPositionService.addTo(
                             server.intercept(replies)
-                                    .intercept(new JoiningNode(replies::server))
-                                    .intercept(new UnknownCandidate(replies::server))
-                                    .intercept(new LateSnapshot(replies::server))
-                                    .intercept(new FirstEntryCommit())
-                                    .intercept(new AbandonedSnapshots(replies::server)),
+                                    .intercept(new JoiningNodePatch(replies::server))
+                                    .intercept(new UnknownCandidatePatch(replies::server))
+                                    .intercept(new StaleSnapshotPatch(replies::server))
+                                    .intercept(new FirstEntryCommitPatch())
+                                    .intercept(new PartialSnapshotCleaner(replies::server)),
                             replies::server)
                     : server;
         });
@@ -51,17 +51,18 @@ public final class PatchedGrpcTransport implements RpcType {
     }
 
     private static final class Factory extends GrpcFactory {
-        private final ForcedReplies replies;
+        private final FlushBeforeReplyPatch replies;
 
-        private Factory(Parameters parameters, ForcedReplies replies) {
+        private Factory(Parameters parameters, FlushBeforeReplyPatch replies) {
             super(parameters);
             this.replies = replies;
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            replies.of(server);
-            return new PeerRpc((GrpcServicesImpl) super.newRaftServerRpc(DirectRequests.of(server)), replies);
+            replies.setServer(server);
+            return new PatchedServerRpc(
+                    (GrpcServicesImpl) super.newRaftServerRpc(SameThreadRequests.of(server)), replies);
         }
 
         @Override

@@ -55,7 +55,7 @@ final class RatisInternals {
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
     private static final Field STUB = field(CLIENT.getReturnType(), "asyncStub");
 
-    private static final Field LONGEST_TIMEOUT =
+    private static final Field MAX_TIMEOUT =
             field(method("DivisionPropertiesImpl", "maxRpcTimeout").getDeclaringClass(), "rpcTimeoutMax");
 
     private RatisInternals() {}
@@ -114,11 +114,11 @@ final class RatisInternals {
         call(PURGE, log, index);
     }
 
-    static void setLongestTimeout(RaftServer.Division division, TimeDuration timeout) {
+    static void setMaxTimeout(RaftServer.Division division, TimeDuration timeout) {
         try {
-            LONGEST_TIMEOUT.set(division.properties(), timeout);
+            MAX_TIMEOUT.set(division.properties(), timeout);
         } catch (IllegalAccessException e) {
-            throw new LinkageError(LONGEST_TIMEOUT + " can't be written", e);
+            throw new LinkageError(MAX_TIMEOUT + " can't be written", e);
         }
     }
 

@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
-    private static final int UNANSWERED_PARTS = 8;
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(16);
+    private static final int MAX_CHUNKS_IN_FLIGHT = 8;
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(16);
 
     private final GrpcLogAppender appender;
-    private final AtomicLong answeredParts = new AtomicLong();
-    private Duration pause = FIRST_PAUSE;
+    private final AtomicLong acknowledgedChunks = new AtomicLong();
+    private Duration backoff = MIN_BACKOFF;
     private long notBeforeNanos = System.nanoTime();
 
     SnapshotSender(GrpcLogAppender appender) {
@@ -41,8 +41,8 @@ final class SnapshotSender {
     }
 
     /** Counts over all attempts. Any thread may ask. */
-    long answeredParts() {
-        return answeredParts.get();
+    long acknowledgedChunks() {
+        return acknowledgedChunks.get();
     }
 
     /** Does nothing during the pause after a failure, or if the follower does not answer heartbeats. */
@@ -59,7 +59,7 @@ final class SnapshotSender {
             send(snapshot);
             follower.setSnapshotIndex(snapshot.getIndex());
             follower.setAttemptedToInstallSnapshot();
-            pause = FIRST_PAUSE;
+            backoff = MIN_BACKOFF;
             LOG.info(
                     "sent the snapshot at entry {} ({} KiB) to {} in {} ms",
                     snapshot.getIndex(),
@@ -75,60 +75,60 @@ final class SnapshotSender {
                     kibibytes,
                     follower.getId(),
                     e.getCause() == null ? e.getMessage() : e.getMessage() + " (" + e.getCause() + ")",
-                    pause.toSeconds());
-            notBeforeNanos = System.nanoTime() + pause.toNanos();
-            pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
+                    backoff.toSeconds());
+            notBeforeNanos = System.nanoTime() + backoff.toNanos();
+            backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : backoff;
         }
     }
 
     /** Returns once the follower has the snapshot, or all entries in it. */
     private void send(SnapshotInfo snapshot) throws IOException, InterruptedException {
-        Answers answers = new Answers();
+        Replies replies = new Replies();
         StreamObserver<InstallSnapshotRequestProto> stream =
-                RatisInternals.connection(appender).installSnapshot(answers);
-        Iterator<InstallSnapshotRequestProto> parts = appender.newInstallSnapshotRequests(
+                RatisInternals.connection(appender).installSnapshot(replies);
+        Iterator<InstallSnapshotRequestProto> chunks = appender.newInstallSnapshotRequests(
                         UUID.randomUUID().toString(), snapshot)
                 .iterator();
         try {
-            int unanswered = 0;
+            int inFlight = 0;
             do {
-                for (; unanswered < UNANSWERED_PARTS && parts.hasNext(); unanswered++) {
-                    InstallSnapshotRequestProto part = parts.next();
+                for (; inFlight < MAX_CHUNKS_IN_FLIGHT && chunks.hasNext(); inFlight++) {
+                    InstallSnapshotRequestProto chunk = chunks.next();
                     // checked last: a part names the present term, in which another node may lead
                     if (!appender.isRunning()) {
                         throw new IOException("this node no longer sends to it");
                     }
-                    stream.onNext(part);
+                    stream.onNext(chunk);
                     appender.getFollower().updateLastRpcSendTime(false);
                 }
-                unanswered--;
-            } while (needsMore(answers.next()) && (unanswered > 0 || parts.hasNext()));
+                inFlight--;
+            } while (handleReply(replies.next()) && (inFlight > 0 || chunks.hasNext()));
             stream.onCompleted();
         } catch (IOException | InterruptedException | RuntimeException e) {
             stream.onError(Status.CANCELLED.withCause(e).asException());
             throw e;
         } finally {
             // Ratis closes the file only at its end
-            parts.forEachRemaining(_ -> {});
+            chunks.forEachRemaining(_ -> {});
         }
     }
 
-    private boolean needsMore(InstallSnapshotReplyProto answer) throws IOException {
+    private boolean handleReply(InstallSnapshotReplyProto reply) throws IOException {
         appender.getFollower().updateLastRpcResponseTime();
-        answeredParts.incrementAndGet();
-        return switch (answer.getResult()) {
+        acknowledgedChunks.incrementAndGet();
+        return switch (reply.getResult()) {
             case SUCCESS -> true;
             case ALREADY_INSTALLED -> false;
             case NOT_LEADER -> {
-                boolean _ = appender.onFollowerTerm(answer.getTerm());
-                throw new IOException("it follows another leader, in term " + answer.getTerm());
+                boolean _ = appender.onFollowerTerm(reply.getTerm());
+                throw new IOException("it follows another leader, in term " + reply.getTerm());
             }
-            default -> throw new IOException("it answered " + answer.getResult());
+            default -> throw new IOException("it answered " + reply.getResult());
         };
     }
 
     /** The follower's answers, one for each part. */
-    private static final class Answers implements StreamObserver<InstallSnapshotReplyProto> {
+    private static final class Replies implements StreamObserver<InstallSnapshotReplyProto> {
         private static final InstallSnapshotReplyProto END = InstallSnapshotReplyProto.getDefaultInstance();
 
         private final BlockingQueue<InstallSnapshotReplyProto> received = new LinkedBlockingQueue<>();
@@ -136,27 +136,27 @@ final class SnapshotSender {
 
         @SuppressWarnings("ReferenceEquality") // a real answer may equal the default
         InstallSnapshotReplyProto next() throws IOException, InterruptedException {
-            InstallSnapshotReplyProto answer = received.poll(ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
-            if (answer == null) {
-                throw new IOException("no answer for " + ANSWER_LIMIT.toSeconds() + " s");
+            InstallSnapshotReplyProto reply = received.poll(REPLY_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            if (reply == null) {
+                throw new IOException("no answer for " + REPLY_TIMEOUT.toSeconds() + " s");
             }
-            if (answer == END) {
-                Throwable why = failure;
-                throw why == null
+            if (reply == END) {
+                Throwable cause = failure;
+                throw cause == null
                         ? new IOException("it ended the transfer early")
-                        : new IOException(why.getMessage(), why.getCause());
+                        : new IOException(cause.getMessage(), cause.getCause());
             }
-            return answer;
+            return reply;
         }
 
         @Override
-        public void onNext(InstallSnapshotReplyProto answer) {
-            received.add(answer);
+        public void onNext(InstallSnapshotReplyProto reply) {
+            received.add(reply);
         }
 
         @Override
-        public void onError(Throwable why) {
-            failure = why;
+        public void onError(Throwable cause) {
+            failure = cause;
             received.add(END);
         }
 

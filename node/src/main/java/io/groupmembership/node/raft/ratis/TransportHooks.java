@@ -11,9 +11,9 @@ public interface TransportHooks {
 
     CommitUrgency urgency();
 
-    FirstContact contact();
+    InboundReachability reachability();
 
-    /** This node's answer to {@link PositionService}. */
+    /** This node's answer to {@link LogPositionService}. */
     LogPosition position(RaftServer.Division division);
 
     /** Whether this node may ask for votes. */

@@ -28,7 +28,7 @@ import java.util.function.Function;
  */
 public record FormatGate(Replica replica, Function<CommandRequest, CompletableFuture<Result>> log) {
     /** Enough for a new TLS connection to a distant node. */
-    public static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+    public static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
     /** Like {@link Replica#submit}. */
     public CompletableFuture<Result> submit(CommandRequest request) {
@@ -42,7 +42,7 @@ public record FormatGate(Replica replica, Function<CommandRequest, CompletableFu
                 return log.apply(request);
             }
             return resultIfUnchanged(request)
-                    .orElseGet(() -> allowedByAll(needed)
+                    .orElseGet(() -> requireAllowedByAll(needed)
                             // the member may have left while the nodes were asked
                             .thenCompose(_ -> resultIfUnchanged(request).orElseGet(() -> log.apply(request))));
         });
@@ -60,18 +60,18 @@ public record FormatGate(Replica replica, Function<CommandRequest, CompletableFu
     }
 
     /** A peer that was admitted while the others were asked has not agreed. */
-    private CompletableFuture<Void> allowedByAll(FormatLevel needed) {
-        List<RaftState.Peer> asked = replica.status().state().peers();
-        return askAll(needed).thenCompose(_ -> replica.barrier()).thenRun(() -> {
-            if (!replica.status().state().peers().equals(asked)) {
+    private CompletableFuture<Void> requireAllowedByAll(FormatLevel needed) {
+        List<RaftState.Peer> queried = replica.status().state().peers();
+        return queryAll(needed).thenCompose(_ -> replica.barrier()).thenRun(() -> {
+            if (!replica.status().state().peers().equals(queried)) {
                 throw FormatLevelException.nodesChange(needed);
             }
         });
     }
 
     /** Fails at the first refusal, without waiting for silent nodes. */
-    private CompletableFuture<Void> askAll(FormatLevel needed) {
-        Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.formatSupport(ANSWER_LIMIT);
+    private CompletableFuture<Void> queryAll(FormatLevel needed) {
+        Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.queryFormatSupport(QUERY_TIMEOUT);
         CompletableFuture<Void> allowed = new CompletableFuture<>();
         CompletableFuture<?>[] checks = answers.entrySet().stream()
                 .map(answer -> answer.getValue()

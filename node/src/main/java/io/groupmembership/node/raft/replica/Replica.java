@@ -18,7 +18,7 @@ public interface Replica {
      * @return completes with the result. Fails within the request timeout with an {@link UnavailableException} if there
      *     is no majority (it says whether the outcome is unknown), or at once with an {@link OverloadedException}.
      *     Fails with a {@link FormatLevelException} if it needs a format level that the cluster can't reach now.
-     *     Fails with a {@link FullException} if the nodes have no room for it.
+     *     Fails with a {@link ClusterFullException} if the nodes have no room for it.
      *     Never blocks; dependent futures may run on a thread of Ratis and must not block it.
      */
     CompletableFuture<Result> submit(CommandRequest request);
@@ -36,14 +36,14 @@ public interface Replica {
     <T> T read(Function<MembershipState, T> reader);
 
     /** Like {@link #read}, but never waits: empty if an entry is being applied. */
-    <T> Optional<T> readAtOnce(Function<MembershipState, T> reader);
+    <T> Optional<T> tryRead(Function<MembershipState, T> reader);
 
     /**
      * Asks all nodes of the configuration, including this one, which format levels they accept.
      *
      * @return by nodeId. The futures never fail: one is empty if its node does not answer within the limit
      */
-    Map<String, CompletableFuture<Optional<FormatSupport>>> formatSupport(Duration limit);
+    Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration timeout);
 
     /** Registers a listener before the node starts. */
     void addListener(StateListener listener);

@@ -55,7 +55,7 @@ public final class StateHolder {
     }
 
     /** Reads the state without waiting; empty if it is changing right now. */
-    public <T> Optional<T> readAtOnce(Function<MembershipState, T> reader) {
+    public <T> Optional<T> tryRead(Function<MembershipState, T> reader) {
         if (!lock.readLock().tryLock()) {
             return Optional.empty();
         }
@@ -77,9 +77,9 @@ public final class StateHolder {
         }
         listeners.forEach(events::replayTo);
         for (StateListener listener : listeners) {
-            listener.applied(logIndex);
+            listener.onApplied(logIndex);
         }
-        appliedUpTo(logIndex);
+        advanceAppliedIndex(logIndex);
         return results;
     }
 
@@ -107,17 +107,17 @@ public final class StateHolder {
             lock.writeLock().unlock();
         }
         for (StateListener listener : listeners) {
-            listener.replaced(loaded);
+            listener.onStateReplaced(loaded);
         }
-        appliedUpTo(logIndex);
+        advanceAppliedIndex(logIndex);
     }
 
-    public void snapshotBegins() {
-        listeners.forEach(StateListener::snapshotBegins);
+    public void notifySnapshotStart() {
+        listeners.forEach(StateListener::onSnapshotStart);
     }
 
     /** Records that everything up to an index has been applied, including Ratis's own entries. */
-    public void appliedUpTo(long logIndex) {
+    public void advanceAppliedIndex(long logIndex) {
         List<Waiter> done = new ArrayList<>();
         synchronized (waiters) {
             appliedIndex = Math.max(appliedIndex, logIndex);

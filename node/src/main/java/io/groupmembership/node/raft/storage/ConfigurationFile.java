@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft.storage;
 
 import io.groupmembership.node.identity.DurableFile;
-import io.groupmembership.node.raft.storage.ReachedFile.Reached;
+import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
 import io.groupmembership.protocol.api.RaftState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,14 +37,14 @@ final class ConfigurationFile {
     }
 
     /** @param index the index of the configuration's log entry, -1 if there is no configuration */
-    record Found(long index, long sum) {}
+    record Summary(long index, long checksum) {}
 
     /** The current content; empty if the file is damaged. */
-    Optional<Found> find() throws IOException {
-        return bytes().map(ConfigurationFile::found).orElse(Optional.of(new Found(-1, 0)));
+    Optional<Summary> readSummary() throws IOException {
+        return bytes().map(ConfigurationFile::summarize).orElse(Optional.of(new Summary(-1, 0)));
     }
 
-    /** The entry in the file, if there is one. Call it only after {@link #check}. */
+    /** The entry in the file, if there is one. Call it only after {@link #checkOrRepair}. */
     Optional<LogEntryProto> entry() throws IOException {
         Optional<byte[]> bytes = bytes();
         return bytes.isEmpty() ? Optional.empty() : Optional.of(LogEntryProto.parseFrom(bytes.get()));
@@ -88,14 +88,14 @@ final class ConfigurationFile {
         }
     }
 
-    private static Optional<Found> found(byte[] bytes) {
+    private static Optional<Summary> summarize(byte[] bytes) {
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(bytes);
-            CRC32C sum = new CRC32C();
-            sum.update(bytes);
+            CRC32C checksum = new CRC32C();
+            checksum.update(bytes);
             return entry.hasConfigurationEntry()
                             && entry.getConfigurationEntry().getPeersCount() > 0
-                    ? Optional.of(new Found(entry.getIndex(), sum.getValue()))
+                    ? Optional.of(new Summary(entry.getIndex(), checksum.getValue()))
                     : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
@@ -105,20 +105,24 @@ final class ConfigurationFile {
     /**
      * Compares the file with its recorded content, and restores it from the log if possible.
      *
-     * @param base the index up to which a snapshot has everything
+     * @param snapshotIndex the index up to which a snapshot has everything
      */
-    void check(Reached reached, List<LogSegment> log, long base, Function<String, DamagedDataException> damaged)
+    void checkOrRepair(
+            Watermark watermark,
+            List<LogSegment> log,
+            long snapshotIndex,
+            Function<String, DamagedDataException> damaged)
             throws IOException {
-        Optional<Found> now = find();
+        Optional<Summary> now = readSummary();
         boolean same = now.isPresent()
-                && now.get().index() == reached.configurationIndex()
-                && now.get().sum() == reached.configurationSum();
-        if (same || isLater(now, reached, log, base)) {
+                && now.get().index() == watermark.configurationIndex()
+                && now.get().checksum() == watermark.configurationChecksum();
+        if (same || isLater(now, watermark, log, snapshotIndex)) {
             return;
         }
-        Optional<byte[]> inLog = inLog(log, reached.configurationIndex())
-                .filter(bytes -> found(bytes)
-                        .filter(found -> found.sum() == reached.configurationSum())
+        Optional<byte[]> inLog = inLog(log, watermark.configurationIndex())
+                .filter(bytes -> summarize(bytes)
+                        .filter(found -> found.checksum() == watermark.configurationChecksum())
                         .isPresent());
         if (inLog.isEmpty()) {
             throw damaged.apply(file + " is not what this node had written, and may name the wrong peers");
@@ -131,18 +135,19 @@ final class ConfigurationFile {
      * Whether the file is newer than the record. Then its configuration is in the log, or came with the first part of a
      * snapshot: in that case it is the leader's latest one, and may be newer than the snapshot.
      */
-    private boolean isLater(Optional<Found> now, Reached reached, List<LogSegment> log, long base) throws IOException {
-        if (now.isEmpty() || now.get().index() < Math.max(0, reached.configurationIndex())) {
+    private boolean isLater(Optional<Summary> now, Watermark watermark, List<LogSegment> log, long snapshotIndex)
+            throws IOException {
+        if (now.isEmpty() || now.get().index() < Math.max(0, watermark.configurationIndex())) {
             return false;
         }
         long index = now.get().index();
         Optional<byte[]> inLog = inLog(log, index);
         return inLog.isPresent()
                 ? Arrays.equals(inLog.get(), bytes().orElseThrow())
-                : index > reached.configurationIndex() && (index <= base || index > last(log));
+                : index > watermark.configurationIndex() && (index <= snapshotIndex || index > lastIndex(log));
     }
 
-    private static long last(List<LogSegment> log) {
+    private static long lastIndex(List<LogSegment> log) {
         return log.isEmpty() ? -1 : log.getLast().lastIndex();
     }
 

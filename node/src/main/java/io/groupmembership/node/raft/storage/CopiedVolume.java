@@ -29,7 +29,7 @@ final class CopiedVolume {
     private CopiedVolume() {}
 
     /** The namespace in which the volume was written; empty unless the node runs in another one now. */
-    static Optional<String> origin(RaftState.Peer before, RaftState.Peer now) {
+    static Optional<String> originalNamespace(RaftState.Peer before, RaftState.Peer now) {
         Optional<String> current = namespace(now);
         return namespace(before).filter(former -> current.isPresent() && !former.equals(current.get()));
     }
@@ -41,19 +41,24 @@ final class CopiedVolume {
 
     /** Removes all members, as if by an entry with this index. Only the single node of a cluster may do this. */
     static void removeMembers(MembershipState state, long logIndex, String nodeId, long nowMillis) {
-        Evidence why = new Evidence(
+        Evidence evidence = new Evidence(
                 -1, List.of(new Evidence.Probe(nodeId, "backup", "the volume is from another namespace")), Map.of());
         List<Command.Removal> all = state.groups().stream()
                 .flatMap(group -> state.view(group.group()).stream())
-                .flatMap(view -> view.members().stream().map(member -> target(view.group(), member, why)))
+                .flatMap(view -> view.members().stream().map(member -> target(view.group(), member, evidence)))
                 .toList();
         CommandRequest removal = new CommandRequest(Optional.empty(), new Command.Remove(all));
         Batch batch = new Batch(new SecureRandom().nextLong(), 1, 1, List.of(removal));
         var _ = state.apply(new LogEntry(nodeId, nowMillis, batch), logIndex, EventSink.NONE);
     }
 
-    private static Command.Removal target(GroupKey group, Member member, Evidence why) {
+    private static Command.Removal target(GroupKey group, Member member, Evidence evidence) {
         return new Command.Removal(
-                group, member.memberId(), member.incarnation(), member.assignmentEpoch(), LeaveReason.EVICTED, why);
+                group,
+                member.memberId(),
+                member.incarnation(),
+                member.assignmentEpoch(),
+                LeaveReason.EVICTED,
+                evidence);
     }
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param end the index of the last entry, according to the file's name; -1 if the segment is open
  * @param lastIndex the index of the last intact entry, {@code start - 1} if there is none
  * @param lastTerm the term of that entry, -1 if there is none
- * @param wholeBytes the length of the intact part
+ * @param intactBytes the length of the intact part
  * @param flaw what is wrong after that
  * @param configurations the bytes of the entries that are configurations, by index
  */
@@ -42,13 +42,13 @@ record LogSegment(
         long end,
         long lastIndex,
         long lastTerm,
-        long wholeBytes,
+        long intactBytes,
         Flaw flaw,
         Map<Long, byte[]> configurations) {
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
-    private static final int SUM_BYTES = 4;
+    private static final int CHECKSUM_BYTES = 4;
 
     /** The possible flaws of a segment. */
     enum Flaw {
@@ -68,18 +68,18 @@ record LogSegment(
      *
      * @param entries gets each intact entry, in that order
      */
-    static List<LogSegment> all(Path directory, Consumer<LogEntryProto> entries) throws IOException {
+    static List<LogSegment> readAll(Path directory, Consumer<LogEntryProto> entries) throws IOException {
         List<LogSegment> log = new ArrayList<>();
-        for (Named name : names(directory)) {
+        for (SegmentName name : names(directory)) {
             log.add(read(name.file(), name.start(), name.end(), entries));
         }
         return log;
     }
 
     /** Whether the directory has a file for every entry after one index, up to another. Reads only their names. */
-    static boolean hasFiles(Path directory, long behind, long to) throws IOException {
-        long last = behind;
-        for (Named name : names(directory)) {
+    static boolean hasFiles(Path directory, long after, long to) throws IOException {
+        long last = after;
+        for (SegmentName name : names(directory)) {
             if (name.start() - 1 <= last) {
                 last = Math.max(last, name.end() < 0 ? to : name.end());
             }
@@ -88,13 +88,13 @@ record LogSegment(
     }
 
     /** An open segment, and what identifies its file apart from the name. */
-    record Open(Path file, @Nullable Object key) {}
+    record OpenSegment(Path file, @Nullable Object key) {}
 
     /** The open segment, if it has an entry up to that index. */
-    static Optional<Open> open(Path directory, long to) throws IOException {
-        for (Named name : names(directory)) {
+    static Optional<OpenSegment> findOpen(Path directory, long to) throws IOException {
+        for (SegmentName name : names(directory)) {
             if (name.end() < 0 && name.start() <= to) {
-                return Optional.of(new Open(
+                return Optional.of(new OpenSegment(
                         name.file(),
                         Files.readAttributes(name.file(), BasicFileAttributes.class)
                                 .fileKey()));
@@ -103,26 +103,28 @@ record LogSegment(
         return Optional.empty();
     }
 
-    private static List<Named> names(Path directory) throws IOException {
-        List<Named> names = new ArrayList<>();
+    private static List<SegmentName> names(Path directory) throws IOException {
+        List<SegmentName> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
-            files.forEach(file -> named(file).ifPresent(names::add));
+            files.forEach(file -> parseName(file).ifPresent(names::add));
         }
-        names.sort(Comparator.comparingLong(Named::start));
+        names.sort(Comparator.comparingLong(SegmentName::start));
         return names;
     }
 
-    private record Named(Path file, long start, long end) {}
+    private record SegmentName(Path file, long start, long end) {}
 
     /** Empty if the name is not that of a segment. */
-    private static Optional<Named> named(Path file) {
+    private static Optional<SegmentName> parseName(Path file) {
         String name = String.valueOf(file.getFileName());
         Matcher closed = CLOSED.matcher(name);
         Matcher open = OPEN.matcher(name);
         if (closed.matches()) {
-            return Optional.of(new Named(file, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
+            return Optional.of(new SegmentName(file, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
         }
-        return open.matches() ? Optional.of(new Named(file, Long.parseLong(open.group(1)), -1)) : Optional.empty();
+        return open.matches()
+                ? Optional.of(new SegmentName(file, Long.parseLong(open.group(1)), -1))
+                : Optional.empty();
     }
 
     private static LogSegment read(Path file, long start, long end, Consumer<LogEntryProto> entries)
@@ -140,7 +142,14 @@ record LogSegment(
                 flaw = Flaw.DAMAGED; // a closed segment was intact when it was closed
             }
             return new LogSegment(
-                    file, start, end, scan.next - 1, scan.term, scan.whole, flaw, Map.copyOf(scan.configurations));
+                    file,
+                    start,
+                    end,
+                    scan.next - 1,
+                    scan.term,
+                    scan.intactBytes,
+                    flaw,
+                    Map.copyOf(scan.configurations));
         }
     }
 
@@ -151,7 +160,7 @@ record LogSegment(
         private final Map<Long, byte[]> configurations = new TreeMap<>();
         private long next;
         private long term = -1;
-        private int whole;
+        private int intactBytes;
         private Flaw flaw = Flaw.NONE;
         private boolean anyIndex;
 
@@ -166,16 +175,16 @@ record LogSegment(
                 flaw = partOfHeader(bytes) ? Flaw.TORN : Flaw.DAMAGED;
                 return;
             }
-            whole = HEADER.length;
+            intactBytes = HEADER.length;
             // Ratis may leave any data after the last entry of a closed segment
-            while (flaw == Flaw.NONE && whole < bytes.limit() && (end < 0 || next <= end)) {
-                if (bytes.get(whole) == 0) {
-                    flaw = isZero(bytes, whole, bytes.limit()) ? Flaw.NONE : Flaw.DAMAGED;
+            while (flaw == Flaw.NONE && intactBytes < bytes.limit() && (end < 0 || next <= end)) {
+                if (bytes.get(intactBytes) == 0) {
+                    flaw = isZero(bytes, intactBytes, bytes.limit()) ? Flaw.NONE : Flaw.DAMAGED;
                     return;
                 }
-                flaw = entry(bytes);
+                flaw = readEntry(bytes);
             }
-            if (flaw == Flaw.TORN && aLaterEntryIsBehind(bytes)) {
+            if (flaw == Flaw.TORN && hasLaterIntactEntry(bytes)) {
                 flaw = Flaw.DAMAGED;
             }
         }
@@ -183,13 +192,13 @@ record LogSegment(
         /**
          * Whether an intact entry follows. It was written later, so the entry before it must have been complete once.
          */
-        private boolean aLaterEntryIsBehind(ByteBuffer bytes) {
+        private boolean hasLaterIntactEntry(ByteBuffer bytes) {
             Scan later = new Scan(next, -1, _ -> {});
-            for (int at = whole + 1; at < bytes.limit(); at++) {
+            for (int at = intactBytes + 1; at < bytes.limit(); at++) {
                 if (bytes.get(at) != 0 && beginsAsEntry(bytes, at)) {
-                    later.whole = at;
+                    later.intactBytes = at;
                     later.anyIndex = true;
-                    if (later.entry(bytes) == Flaw.NONE) {
+                    if (later.readEntry(bytes) == Flaw.NONE) {
                         return true;
                     }
                 }
@@ -215,9 +224,9 @@ record LogSegment(
             return at + 1;
         }
 
-        private Flaw entry(ByteBuffer bytes) {
+        private Flaw readEntry(ByteBuffer bytes) {
             long length = 0;
-            int at = whole;
+            int at = intactBytes;
             for (int shift = 0; ; shift += 7) {
                 if (at == bytes.limit()) {
                     return Flaw.TORN;
@@ -232,19 +241,19 @@ record LogSegment(
                 }
             }
             long sumAt = at + length;
-            if (sumAt + SUM_BYTES > bytes.limit()) {
+            if (sumAt + CHECKSUM_BYTES > bytes.limit()) {
                 return Flaw.TORN;
             }
             int entryEnd = (int) sumAt;
             CRC32C sum = new CRC32C();
-            sum.update(bytes.slice(whole, entryEnd - whole));
+            sum.update(bytes.slice(intactBytes, entryEnd - intactBytes));
             if ((int) sum.getValue() != bytes.getInt(entryEnd)) {
                 return isZero(bytes, entryEnd, bytes.limit()) ? Flaw.TORN : Flaw.DAMAGED;
             }
-            return take(bytes.slice(at, (int) length), entryEnd + SUM_BYTES);
+            return acceptEntry(bytes.slice(at, (int) length), entryEnd + CHECKSUM_BYTES);
         }
 
-        private Flaw take(ByteBuffer content, int entryEnd) {
+        private Flaw acceptEntry(ByteBuffer content, int entryEnd) {
             try {
                 LogEntryProto entry = LogEntryProto.parseFrom(content.duplicate());
                 if (anyIndex ? entry.getIndex() <= next : entry.getIndex() != next || entry.getTerm() < term) {
@@ -258,7 +267,7 @@ record LogSegment(
                 entries.accept(entry);
                 term = entry.getTerm();
                 next++;
-                whole = entryEnd;
+                intactBytes = entryEnd;
                 return Flaw.NONE;
             } catch (InvalidProtocolBufferException e) {
                 return Flaw.DAMAGED;

@@ -1,10 +1,10 @@
 package io.groupmembership.node.raft.storage;
 
 import io.groupmembership.node.identity.DurableFile;
-import io.groupmembership.node.identity.IdentityException;
+import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.identity.Volume;
-import io.groupmembership.node.raft.storage.ReachedFile.Reached;
+import io.groupmembership.node.identity.VolumeMetadata;
+import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
@@ -34,15 +34,15 @@ public final class RaftVolume {
     private static final String STARTED = "raft.started";
 
     /** What the file contains if {@code raft.reached} was written too. Older releases left it empty. */
-    private static final String WITH_REACHED = "2\n";
+    private static final String WITH_WATERMARK = "2\n";
 
     private final NodeIdentity identity;
     private final Path started;
     private final Path group;
     private final Path current;
-    private final ReachedFile reachedFile;
-    private Reached last;
-    private Optional<LogSegment.Open> open = Optional.empty();
+    private final WatermarkFile watermarkFile;
+    private Watermark last;
+    private Optional<LogSegment.OpenSegment> openSegment = Optional.empty();
 
     /** @param storage the directory in which Ratis keeps its groups */
     public RaftVolume(NodeIdentity identity, Path storage) {
@@ -50,79 +50,80 @@ public final class RaftVolume {
         this.started = identity.dataDirectory().resolve(STARTED);
         this.group = storage.resolve(identity.groupId().toString());
         this.current = group.resolve("current");
-        this.reachedFile = new ReachedFile(identity.dataDirectory());
-        this.last = Reached.nothing(identity.self().peerId());
+        this.watermarkFile = new WatermarkFile(identity.dataDirectory());
+        this.last = Watermark.initial(identity.self().peerId());
     }
 
     /**
-     * @throws IdentityException if the volume belongs to another peer, or its Raft storage is gone
+     * @throws InvalidSetupException if the volume belongs to another peer, or its Raft storage is gone
      * @throws DamagedDataException if data is missing or damaged
      */
     public void beforeStart() throws IOException {
-        Optional<Reached> before = reachedBefore();
-        before.ifPresent(this::refuseAnother);
+        Optional<Watermark> before = readWatermark();
+        before.ifPresent(this::refuseOtherPeer);
         last = before.orElse(last);
         if (Files.exists(current.resolve(VoteFile.NAME))) {
             List<LogSegment> log = new VolumeCheck(identity.self().nodeId(), group, last).run();
-            new OwnAddress(identity, group).compare(log);
+            new AddressMigration(identity, group).migrateOrWarn(log);
             // a new address changes the record
-            last = reachedBefore().orElse(last);
+            last = readWatermark().orElse(last);
         } else if (Files.exists(started) || last.index() >= 0 || last.term() > 0) {
-            throw new IdentityException("the Raft log of this node is gone: " + current.resolve(VoteFile.NAME)
+            throw new InvalidSetupException("the Raft log of this node is gone: " + current.resolve(VoteFile.NAME)
                     + " does not exist, although the node had started before. Restore the data directory. "
                     + VolumeCheck.advice(identity.self().nodeId()));
         }
-        if (!reachedFile.exists()) {
-            reachedFile.make(last);
+        if (!watermarkFile.exists()) {
+            watermarkFile.create(last);
         }
         if (!Files.exists(current.resolve(VoteFile.NAME)) && identity.restored().isPresent()) {
-            new RestoredStart(identity, identity.restored().get(), group).run();
+            new BackupImport(identity, identity.restored().get(), group).run();
         }
     }
 
     /** The recorded position; empty if the volume is new, or older than these records. */
-    private Optional<Reached> reachedBefore() throws IOException {
-        if (reachedFile.exists()) {
-            return Optional.of(reachedFile.read().orElseThrow(() -> unknown(reachedFile.path() + " is damaged")));
+    private Optional<Watermark> readWatermark() throws IOException {
+        if (watermarkFile.exists()) {
+            return Optional.of(
+                    watermarkFile.read().orElseThrow(() -> unverifiable(watermarkFile.path() + " is damaged")));
         }
         boolean voted = Files.exists(current.resolve(VoteFile.NAME));
         if (voted && !Files.exists(started)) {
-            throw unknown(started + " and " + reachedFile.path() + " are gone");
+            throw unverifiable(started + " and " + watermarkFile.path() + " are gone");
         }
         if (voted && Files.size(started) > 0) {
-            throw unknown(reachedFile.path() + " is gone");
+            throw unverifiable(watermarkFile.path() + " is gone");
         }
         return Optional.empty();
     }
 
-    private DamagedDataException unknown(String what) {
+    private DamagedDataException unverifiable(String what) {
         return new DamagedDataException(what + ": the log may be incomplete, and that can't be checked. "
                 + VolumeCheck.advice(identity.self().nodeId()));
     }
 
-    private void refuseAnother(Reached before) {
+    private void refuseOtherPeer(Watermark before) {
         if (!before.peerId().equals(identity.self().peerId())) {
-            throw new IdentityException("the Raft log in " + identity.dataDirectory() + " belongs to "
+            throw new InvalidSetupException("the Raft log in " + identity.dataDirectory() + " belongs to "
                     + before.peerId() + ", but this node is " + identity.self().peerId()
                     + ": point the node at its own data directory");
         }
     }
 
     public void afterStart() throws IOException {
-        if (!Files.exists(started) || Files.size(started) != WITH_REACHED.length()) {
-            DurableFile.replace(started, WITH_REACHED.getBytes(StandardCharsets.US_ASCII));
+        if (!Files.exists(started) || Files.size(started) != WITH_WATERMARK.length()) {
+            DurableFile.replace(started, WITH_WATERMARK.getBytes(StandardCharsets.US_ASCII));
         }
-        RestoredStart.finish(identity);
+        BackupImport.deleteInputFiles(identity);
     }
 
     /**
      * What the next start would miss. Ratis keeps its files open, so it goes on writing to deleted ones. It also renames
      * some, so a single look can be wrong.
      */
-    public synchronized Optional<String> missing() {
+    public synchronized Optional<String> findMissingFile() {
         Path data = identity.dataDirectory();
-        Path own = data.resolve(identity.volume().isPresent() ? Volume.FILE_NAME : VolumeIdentity.FILE_NAME);
-        Optional<Path> gone = Stream.of(data, own, current.resolve(VoteFile.NAME), reachedFile.path())
+        Path own = data.resolve(identity.volume().isPresent() ? VolumeMetadata.FILE_NAME : VolumeIdentity.FILE_NAME);
+        Optional<Path> gone = Stream.of(data, own, current.resolve(VoteFile.NAME), watermarkFile.path())
                 .filter(Files::notExists)
                 .findFirst();
         if (gone.isPresent()) {
@@ -134,7 +135,7 @@ public final class RaftVolume {
                     .max()
                     .orElse(-1);
             return LogSegment.hasFiles(current, snapshot, last.index())
-                    ? replaced()
+                    ? findReplacedSegment()
                     : Optional.of("a part of the log or the snapshot in " + group + " is gone");
         } catch (IOException | DirectoryIteratorException e) {
             // that shows no loss, and Ratis notices a disk that fails
@@ -143,12 +144,14 @@ public final class RaftVolume {
     }
 
     /** Ratis may create an open segment again after it has truncated all of it, but not if an entry was committed. */
-    private Optional<String> replaced() throws IOException {
-        Optional<LogSegment.Open> now = LogSegment.open(current, last.index());
-        if (!now.map(LogSegment.Open::file).equals(open.map(LogSegment.Open::file))) {
-            open = now;
+    private Optional<String> findReplacedSegment() throws IOException {
+        Optional<LogSegment.OpenSegment> now = LogSegment.findOpen(current, last.index());
+        if (!now.map(LogSegment.OpenSegment::file).equals(openSegment.map(LogSegment.OpenSegment::file))) {
+            openSegment = now;
         }
-        return now.equals(open) ? Optional.empty() : now.map(other -> other.file() + " was replaced by another file");
+        return now.equals(openSegment)
+                ? Optional.empty()
+                : now.map(other -> other.file() + " was replaced by another file");
     }
 
     /**
@@ -159,21 +162,21 @@ public final class RaftVolume {
      * @param term the peer's current term
      * @param votedFor its vote in that term
      */
-    public synchronized void note(long index, long term, String votedFor) {
+    public synchronized void saveWatermark(long index, long term, String votedFor) {
         try {
-            Optional<ConfigurationFile.Found> configuration = new ConfigurationFile(current).find();
-            Reached now = new Reached(
+            Optional<ConfigurationFile.Summary> configuration = new ConfigurationFile(current).readSummary();
+            Watermark now = new Watermark(
                     last.sequence() + 1,
                     Math.max(term, last.term()),
                     Math.max(index, last.index()),
-                    configuration.map(ConfigurationFile.Found::index).orElse(last.configurationIndex()),
-                    configuration.map(ConfigurationFile.Found::sum).orElse(last.configurationSum()),
+                    configuration.map(ConfigurationFile.Summary::index).orElse(last.configurationIndex()),
+                    configuration.map(ConfigurationFile.Summary::checksum).orElse(last.configurationChecksum()),
                     identity.self().peerId(),
                     term < last.term() ? last.votedFor() : votedFor);
-            reachedFile.write(now);
+            watermarkFile.write(now);
             last = now;
         } catch (IOException e) {
-            LOG.warn("{} can't be written: {}", reachedFile.path(), e.toString());
+            LOG.warn("{} can't be written: {}", watermarkFile.path(), e.toString());
         }
     }
 
@@ -185,17 +188,17 @@ public final class RaftVolume {
     public static void writeConfiguration(Path dataDirectory, Path current, List<RaftState.Peer> peers, long index)
             throws IOException {
         new ConfigurationFile(current).write(peers, index);
-        ReachedFile file = new ReachedFile(dataDirectory);
-        Optional<Reached> before = file.exists() ? file.read() : Optional.empty();
-        Optional<ConfigurationFile.Found> now = new ConfigurationFile(current).find();
+        WatermarkFile file = new WatermarkFile(dataDirectory);
+        Optional<Watermark> before = file.exists() ? file.read() : Optional.empty();
+        Optional<ConfigurationFile.Summary> now = new ConfigurationFile(current).readSummary();
         if (before.isPresent() && now.isPresent()) {
-            Reached then = before.get();
-            file.make(new Reached(
+            Watermark then = before.get();
+            file.create(new Watermark(
                     then.sequence() + 1,
                     then.term(),
                     then.index(),
                     now.get().index(),
-                    now.get().sum(),
+                    now.get().checksum(),
                     then.peerId(),
                     then.votedFor()));
         }

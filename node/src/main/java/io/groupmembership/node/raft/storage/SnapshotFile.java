@@ -51,36 +51,36 @@ record SnapshotFile(Path file, long term, long index) {
     static void write(Path directory, long term, long index, MembershipState state) throws IOException {
         SnapshotFile snapshot = new SnapshotFile(
                 directory.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, index)), term, index);
-        snapshot.writeDraft(state);
-        var _ = snapshot.finishDraft();
+        snapshot.writeTemporary(state);
+        var _ = snapshot.commitTemporary();
     }
 
-    private Path draft() {
+    private Path temporaryFile() {
         return file.resolveSibling(file.getFileName() + ".unfinished");
     }
 
     /** Does not wait for the disk. */
-    void writeDraft(MembershipState state) throws IOException {
-        try (FileOutputStream out = new FileOutputStream(draft().toFile())) {
+    void writeTemporary(MembershipState state) throws IOException {
+        try (FileOutputStream out = new FileOutputStream(temporaryFile().toFile())) {
             SnapshotCodec.write(state, out);
         } catch (IOException e) {
-            Files.deleteIfExists(draft());
+            Files.deleteIfExists(temporaryFile());
             throw e;
         }
     }
 
     /** Makes the draft a durable snapshot, or deletes it. Returns its digest. */
-    MD5Hash finishDraft() throws IOException {
+    MD5Hash commitTemporary() throws IOException {
         try {
-            DurableFile.sync(draft());
-            MD5Hash digest = digestOf(draft());
+            DurableFile.sync(temporaryFile());
+            MD5Hash digest = digestOf(temporaryFile());
             // first, because Ratis takes a snapshot without a digest for unfinished, and deletes a digest without one
             MD5FileUtil.saveMD5File(file.toFile(), digest);
-            Files.move(draft(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(temporaryFile(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             DurableFile.sync(file.resolveSibling("."));
             return digest;
         } finally {
-            Files.deleteIfExists(draft());
+            Files.deleteIfExists(temporaryFile());
         }
     }
 
@@ -114,7 +114,7 @@ record SnapshotFile(Path file, long term, long index) {
     }
 
     /** Rewrites the MD5 if it is missing or wrong. Call it only if the snapshot's own checksum is right. */
-    void mendDigest() throws IOException {
+    void repairDigest() throws IOException {
         MD5Hash sum = digestOf(file);
         if (!sum.equals(storedDigest())) {
             MD5FileUtil.saveMD5File(file.toFile(), sum);
@@ -142,7 +142,7 @@ record SnapshotFile(Path file, long term, long index) {
     }
 
     /** Moves the file aside, and deletes the one that was moved aside before. */
-    void putAside() throws IOException {
+    void moveAside() throws IOException {
         Path directory = file.resolveSibling(".");
         for (Path other : files(directory)) {
             if (String.valueOf(other.getFileName()).endsWith(DAMAGED)) {

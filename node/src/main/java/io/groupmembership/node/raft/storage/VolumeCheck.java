@@ -2,7 +2,7 @@ package io.groupmembership.node.raft.storage;
 
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.raft.storage.LogSegment.Flaw;
-import io.groupmembership.node.raft.storage.ReachedFile.Reached;
+import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -41,18 +41,18 @@ final class VolumeCheck {
     private final Path current;
     private final Path snapshots;
     private final Path temporary;
-    private final Reached reached;
+    private final Watermark watermark;
 
     /**
      * @param group the directory of the Raft group
-     * @param reached a position that the volume certainly had reached
+     * @param watermark a position that the volume certainly had reached
      */
-    VolumeCheck(String nodeId, Path group, Reached reached) {
+    VolumeCheck(String nodeId, Path group, Watermark watermark) {
         this.nodeId = nodeId;
         this.current = group.resolve("current");
         this.snapshots = group.resolve("sm");
         this.temporary = group.resolve("tmp");
-        this.reached = reached;
+        this.watermark = watermark;
     }
 
     /**
@@ -60,19 +60,21 @@ final class VolumeCheck {
      * @throws DamagedDataException if the node must not start; the message says what to do
      */
     List<LogSegment> run() throws IOException {
-        VoteFile vote = vote();
+        VoteFile vote = checkVote();
         deleteTree(temporary);
         finishInstallation();
         SnapshotFile.deleteLeftovers(snapshots);
-        List<LogSegment> log = LogSegment.all(current, _ -> {});
-        long base = snapshot(log);
-        log = withoutDamageBelow(log, base);
-        checkContinuity(log, base);
-        mendEnd(log);
-        long last = log.isEmpty() ? base : Math.max(base, log.getLast().lastIndex());
-        if (last < reached.index()) {
+        List<LogSegment> log = LogSegment.readAll(current, _ -> {});
+        long snapshotIndex = repairSnapshots(log);
+        log = deleteCoveredDamage(log, snapshotIndex);
+        checkContinuity(log, snapshotIndex);
+        truncateTornWrite(log);
+        long last = log.isEmpty()
+                ? snapshotIndex
+                : Math.max(snapshotIndex, log.getLast().lastIndex());
+        if (last < watermark.index()) {
             throw damaged("the log in " + current + " ends at entry " + last + ", but this node had entry "
-                    + reached.index() + " on its disk: its end is missing");
+                    + watermark.index() + " on its disk: its end is missing");
         }
         for (LogSegment segment : log) {
             if (segment.lastTerm() > vote.term()) {
@@ -80,9 +82,9 @@ final class VolumeCheck {
                         + segment.lastTerm() + ": it is not what this node had written");
             }
         }
-        new ConfigurationFile(current).check(reached, log, base, this::damaged);
-        if (!log.isEmpty() && log.getLast().lastIndex() < base) {
-            delete(log, base);
+        new ConfigurationFile(current).checkOrRepair(watermark, log, snapshotIndex, this::damaged);
+        if (!log.isEmpty() && log.getLast().lastIndex() < snapshotIndex) {
+            delete(log, snapshotIndex);
             return List.of();
         }
         return log;
@@ -100,17 +102,17 @@ final class VolumeCheck {
 
     // ---- the vote
 
-    private VoteFile vote() throws IOException {
+    private VoteFile checkVote() throws IOException {
         Path file = current.resolve(VoteFile.NAME);
         VoteFile vote =
                 VoteFile.read(file).orElseThrow(() -> damaged(file + " can't be read: this node's vote is unknown"));
-        boolean older = vote.term() < reached.term();
-        boolean another = vote.term() == reached.term()
-                && !reached.votedFor().isEmpty()
-                && !reached.votedFor().equals(vote.votedFor());
+        boolean older = vote.term() < watermark.term();
+        boolean another = vote.term() == watermark.term()
+                && !watermark.votedFor().isEmpty()
+                && !watermark.votedFor().equals(vote.votedFor());
         if (older || another) {
             throw damaged(file + " says term " + vote.term() + " and a vote for '" + vote.votedFor()
-                    + "', but this node had voted for '" + reached.votedFor() + "' in term " + reached.term());
+                    + "', but this node had voted for '" + watermark.votedFor() + "' in term " + watermark.term());
         }
         return vote;
     }
@@ -134,14 +136,14 @@ final class VolumeCheck {
     }
 
     /** Returns the index of the newest intact snapshot, -1 if there is none. */
-    private long snapshot(List<LogSegment> log) throws IOException {
+    private long repairSnapshots(List<LogSegment> log) throws IOException {
         List<SnapshotFile> flawed = new ArrayList<>();
         String what = "";
         for (SnapshotFile snapshot : SnapshotFile.all(snapshots)) {
             Optional<String> flaw = snapshot.flaw();
             if (flaw.isEmpty()) {
                 if (!flawed.isEmpty()
-                        && !reaches(log, snapshot.index(), flawed.getFirst().index())) {
+                        && !covers(log, snapshot.index(), flawed.getFirst().index())) {
                     break;
                 }
                 for (SnapshotFile other : flawed) {
@@ -149,10 +151,10 @@ final class VolumeCheck {
                             "{} is damaged and was moved aside: {} and the log after it have all of its data",
                             other.file(),
                             snapshot.file());
-                    other.putAside();
+                    other.moveAside();
                 }
-                mendOlder(snapshot.index());
-                snapshot.mendDigest();
+                repairOlderSnapshots(snapshot.index());
+                snapshot.repairDigest();
                 return snapshot.index();
             }
             flawed.add(snapshot);
@@ -161,10 +163,10 @@ final class VolumeCheck {
         if (flawed.isEmpty()) {
             return -1;
         }
-        if (reaches(log, -1, flawed.getFirst().index())) {
+        if (covers(log, -1, flawed.getFirst().index())) {
             for (SnapshotFile other : flawed) {
                 LOG.warn("{} is damaged and was moved aside: the log has all of its data", other.file());
-                other.putAside();
+                other.moveAside();
             }
             return -1;
         }
@@ -173,21 +175,21 @@ final class VolumeCheck {
     }
 
     /** Repairs older snapshots or moves them aside, so that Ratis does not fail on them. */
-    private void mendOlder(long newest) throws IOException {
+    private void repairOlderSnapshots(long newest) throws IOException {
         for (SnapshotFile snapshot : SnapshotFile.all(snapshots)) {
             if (snapshot.index() < newest) {
                 if (snapshot.flaw().isEmpty()) {
-                    snapshot.mendDigest();
+                    snapshot.repairDigest();
                 } else {
-                    snapshot.putAside();
+                    snapshot.moveAside();
                 }
             }
         }
     }
 
     /** Whether the log has every entry after one index, up to another. */
-    private static boolean reaches(List<LogSegment> log, long behind, long to) {
-        long next = behind + 1;
+    private static boolean covers(List<LogSegment> log, long after, long to) {
+        long next = after + 1;
         for (LogSegment segment : log) {
             if (segment.start() <= next && (segment.flaw() == Flaw.NONE || segment.lastIndex() >= to)) {
                 next = Math.max(next, segment.lastIndex() + 1);
@@ -199,23 +201,23 @@ final class VolumeCheck {
     // ---- the log
 
     /** Deletes damaged closed segments that a snapshot covers, and everything before them. */
-    private static List<LogSegment> withoutDamageBelow(List<LogSegment> log, long base) throws IOException {
+    private static List<LogSegment> deleteCoveredDamage(List<LogSegment> log, long snapshotIndex) throws IOException {
         int keptFrom = 0;
         for (int i = 0; i < log.size(); i++) {
             LogSegment segment = log.get(i);
-            boolean gapBehind = i + 1 < log.size() && log.get(i + 1).start() != segment.end() + 1;
-            boolean covered = !segment.isOpen() && segment.end() <= base;
-            if (covered && (segment.flaw() == Flaw.DAMAGED || gapBehind) && startsBy(log, i + 1, base + 1)) {
+            boolean gapAfter = i + 1 < log.size() && log.get(i + 1).start() != segment.end() + 1;
+            boolean covered = !segment.isOpen() && segment.end() <= snapshotIndex;
+            if (covered && (segment.flaw() == Flaw.DAMAGED || gapAfter) && startsBy(log, i + 1, snapshotIndex + 1)) {
                 keptFrom = i + 1;
             }
         }
-        delete(log.subList(0, keptFrom), base);
+        delete(log.subList(0, keptFrom), snapshotIndex);
         return log.subList(keptFrom, log.size());
     }
 
-    private static void delete(List<LogSegment> log, long base) throws IOException {
+    private static void delete(List<LogSegment> log, long snapshotIndex) throws IOException {
         for (LogSegment segment : log) {
-            LOG.warn("{} was deleted: the snapshot at entry {} has all of its data", segment.file(), base);
+            LOG.warn("{} was deleted: the snapshot at entry {} has all of its data", segment.file(), snapshotIndex);
             Files.delete(segment.file());
         }
     }
@@ -224,8 +226,8 @@ final class VolumeCheck {
         return at == log.size() || log.get(at).start() <= index;
     }
 
-    private void checkContinuity(List<LogSegment> log, long base) throws DamagedDataException {
-        long next = base + 1;
+    private void checkContinuity(List<LogSegment> log, long snapshotIndex) throws DamagedDataException {
+        long next = snapshotIndex + 1;
         for (int i = 0; i < log.size(); i++) {
             LogSegment segment = log.get(i);
             boolean isLast = i == log.size() - 1;
@@ -241,14 +243,14 @@ final class VolumeCheck {
     }
 
     /** Cuts off an unfinished write, which was never acknowledged. */
-    private static void mendEnd(List<LogSegment> log) throws IOException {
+    private static void truncateTornWrite(List<LogSegment> log) throws IOException {
         if (log.isEmpty() || log.getLast().flaw() != Flaw.TORN) {
             return;
         }
         LogSegment last = log.getLast();
         LOG.warn("{} ended with an unfinished write after entry {}, which was cut off", last.file(), last.lastIndex());
         try (FileChannel channel = FileChannel.open(last.file(), StandardOpenOption.WRITE)) {
-            channel.truncate(last.wholeBytes());
+            channel.truncate(last.intactBytes());
             channel.force(true);
         }
         DurableFile.sync(last.file().resolveSibling("."));

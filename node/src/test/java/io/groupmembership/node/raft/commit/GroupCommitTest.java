@@ -12,7 +12,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.kv.KvCondition;
-import io.groupmembership.node.raft.replica.FullException;
+import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import io.netty.channel.DefaultEventLoop;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class GroupCommitTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int QUEUE_BYTES = 4 << 20;
     private static final int TOO_LARGE = -1;
 
@@ -52,7 +52,7 @@ class GroupCommitTest {
 
     private List<Optional<RuntimeException>> refusals(List<CommandRequest> batch, CompletableFuture<?> settled) {
         return batch.stream()
-                .map(request -> Optional.<RuntimeException>of(new FullException("full"))
+                .map(request -> Optional.<RuntimeException>of(new ClusterFullException("full"))
                         .filter(_ -> request.command() instanceof Command.KvPut put
                                 && put.key().equals("" + TOO_LARGE)))
                 .toList();
@@ -80,7 +80,7 @@ class GroupCommitTest {
         }
 
         Batch awaitBatch(int index) {
-            await().atMost(PATIENCE).until(() -> taken.size() > index);
+            await().atMost(TIMEOUT).until(() -> taken.size() > index);
             return taken.get(index).batch;
         }
 
@@ -140,15 +140,15 @@ class GroupCommitTest {
         leader.answer(0);
 
         assertThat(leader.awaitBatch(1).requests()).hasSize(2).endsWith(leave);
-        assertThat(commit.figures().queued()).isEqualTo(6);
+        assertThat(commit.stats().queued()).isEqualTo(6);
     }
 
     @Test
     void aRefusedRequestStaysOutOfTheLog() throws Exception {
         assertThat(commit.submit(put(TOO_LARGE)))
-                .failsWithin(PATIENCE)
+                .failsWithin(TIMEOUT)
                 .withThrowableThat()
-                .withCauseInstanceOf(FullException.class);
+                .withCauseInstanceOf(ClusterFullException.class);
         var _ = commit.submit(put(0));
         assertThat(leader.awaitBatch(0).requests()).hasSize(1);
         CompletableFuture<Result> refused = commit.submit(put(TOO_LARGE));
@@ -163,18 +163,18 @@ class GroupCommitTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
     void anIdleNodeSendsARequestAtOnce() throws Exception {
         CompletableFuture<Result> result = commit.submit(put(1));
         assertThat(leader.awaitBatch(0).requests()).hasSize(1);
-        assertThat(commit.figures().answered()).isZero();
+        assertThat(commit.stats().answered()).isZero();
         leader.answer(0);
         assertThat(get(result)).isEqualTo(new Result.Written(1, true));
-        assertThat(commit.figures().answered()).isEqualTo(1);
-        assertThat(commit.figures().answeredNanos()).isPositive();
+        assertThat(commit.stats().answered()).isEqualTo(1);
+        assertThat(commit.stats().answeredNanos()).isPositive();
     }
 
     @Test
@@ -271,7 +271,7 @@ class GroupCommitTest {
         CompletableFuture<Void> caughtUp = new CompletableFuture<>();
         commit = new GroupCommit(
                 7,
-                new GroupCommit.Limits(100, QUEUE_BYTES, PATIENCE.toNanos()),
+                new GroupCommit.Limits(100, QUEUE_BYTES, TIMEOUT.toNanos()),
                 this::refusals,
                 leader,
                 index -> caughtUp);

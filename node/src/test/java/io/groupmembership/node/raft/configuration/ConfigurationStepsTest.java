@@ -38,15 +38,18 @@ class ConfigurationStepsTest {
 
     /** Every configuration on the way, the last one included. */
     private static List<String> way(String now, String wanted, String down, String leader) {
-        Set<String> takingPart = new HashSet<>();
+        Set<String> healthyPeers = new HashSet<>();
         Stream.concat(peers(now).stream(), peers(wanted).stream())
                 .filter(peer -> down.isEmpty() || !peers(down).contains(peer))
-                .forEach(peer -> takingPart.add(peer.peerId()));
+                .forEach(peer -> healthyPeers.add(peer.peerId()));
         List<String> way = new ArrayList<>();
         Optional<List<RaftState.Peer>> next = Optional.of(peers(now));
         while (true) {
             next = ConfigurationSteps.next(
-                    next.orElseThrow(), peers(wanted), takingPart, peer(leader).peerId());
+                    next.orElseThrow(),
+                    peers(wanted),
+                    healthyPeers,
+                    peer(leader).peerId());
             if (next.isEmpty()) {
                 return way;
             }
@@ -90,24 +93,24 @@ class ConfigurationStepsTest {
         while (tried < 2_000) {
             List<RaftState.Peer> now = some(all, random);
             List<RaftState.Peer> wanted = some(all, random);
-            Set<String> takingPart =
+            Set<String> healthyPeers =
                     some(all, random).stream().map(RaftState.Peer::peerId).collect(Collectors.toSet());
-            wanted.stream().filter(peer -> !now.contains(peer)).forEach(peer -> takingPart.add(peer.peerId()));
-            if (!hasMajority(now, takingPart) || !hasMajority(wanted, takingPart)) {
+            wanted.stream().filter(peer -> !now.contains(peer)).forEach(peer -> healthyPeers.add(peer.peerId()));
+            if (!hasMajority(now, healthyPeers) || !hasMajority(wanted, healthyPeers)) {
                 continue;
             }
             tried++;
             String leader = now.stream()
                     .map(RaftState.Peer::peerId)
-                    .filter(takingPart::contains)
+                    .filter(healthyPeers::contains)
                     .findFirst()
                     .orElseThrow();
             List<RaftState.Peer> here = now;
             for (Optional<List<RaftState.Peer>> next = Optional.of(now);
                     next.isPresent();
-                    next = ConfigurationSteps.next(here, wanted, takingPart, leader)) {
+                    next = ConfigurationSteps.next(here, wanted, healthyPeers, leader)) {
                 here = next.get();
-                assertThat(hasMajority(here, takingPart))
+                assertThat(hasMajority(here, healthyPeers))
                         .as("%s on the way from %s to %s", text(here), text(now), text(wanted))
                         .isTrue();
             }
@@ -119,7 +122,10 @@ class ConfigurationStepsTest {
         return all.stream().filter(_ -> random.nextInt(3) > 0).toList();
     }
 
-    private static boolean hasMajority(List<RaftState.Peer> peers, Set<String> takingPart) {
-        return peers.stream().filter(peer -> takingPart.contains(peer.peerId())).count() > peers.size() / 2;
+    private static boolean hasMajority(List<RaftState.Peer> peers, Set<String> healthyPeers) {
+        return peers.stream()
+                        .filter(peer -> healthyPeers.contains(peer.peerId()))
+                        .count()
+                > peers.size() / 2;
     }
 }

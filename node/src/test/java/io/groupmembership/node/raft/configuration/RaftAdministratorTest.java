@@ -34,7 +34,7 @@ class RaftAdministratorTest {
     Path directory;
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static List<String> ids(List<RaftState.Peer> peers) {
@@ -46,13 +46,13 @@ class RaftAdministratorTest {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             String target = cluster.follower();
             // one that another election overtakes is refused, and may be asked for again
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .ignoreException(ExecutionException.class)
                     .until(() -> {
                         get(new RaftAdministrator(cluster.node(cluster.leader())).transferLeadership(target));
                         return true;
                     });
-            await().atMost(TestCluster.PATIENCE).until(() -> cluster.leader().equals(target));
+            await().atMost(TestCluster.TIMEOUT).until(() -> cluster.leader().equals(target));
         }
     }
 
@@ -61,7 +61,7 @@ class RaftAdministratorTest {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             String leader = cluster.leader();
             RaftNode follower = cluster.node(cluster.follower());
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .until(() -> follower.status().leaderNodeId().isPresent());
             assertThatThrownBy(() -> get(new RaftAdministrator(follower).transferLeadership(leader)))
                     .cause()
@@ -75,7 +75,7 @@ class RaftAdministratorTest {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             RaftNode leader = cluster.node(cluster.leader());
             RaftAdministrator administrator = new RaftAdministrator(leader);
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .until(() -> leader.knownFollowers().size() == 2);
             List<RaftState.Peer> three = leader.status().state().peers();
             String ownId = leader.status().state().peerId();
@@ -101,7 +101,7 @@ class RaftAdministratorTest {
     void severalPeersLeaveOneStepAtATime() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 5).startAll()) {
             RaftNode leader = cluster.node(cluster.leader());
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .until(() -> leader.knownFollowers().size() == 4);
             String ownId = leader.status().state().peerId();
             List<RaftState.Peer> five = leader.status().state().peers();
@@ -160,7 +160,7 @@ class RaftAdministratorTest {
             RaftNode follower = cluster.node(cluster.follower());
 
             CompletableFuture<RaftState> adding = add(leader, older);
-            await().atMost(TestCluster.PATIENCE).until(() -> addsPeer(follower));
+            await().atMost(TestCluster.TIMEOUT).until(() -> addsPeer(follower));
 
             assertThatThrownBy(() -> get(raise(follower, FormatLevel.LEVEL_3)))
                     .cause()
@@ -180,7 +180,7 @@ class RaftAdministratorTest {
                 StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
             RaftNode leader = cluster.node(cluster.leader());
             CompletableFuture<RaftState> adding = add(leader, older);
-            await().atMost(TestCluster.PATIENCE).until(() -> addsPeer(leader));
+            await().atMost(TestCluster.TIMEOUT).until(() -> addsPeer(leader));
 
             // past the gate, like a command that is on its way
             get(leader.submitInTerm(leader.status().state().term(), FormatLevel.LEVEL_3.raisingCommand()));
@@ -191,7 +191,7 @@ class RaftAdministratorTest {
     }
 
     private static boolean addsPeer(RaftNode asked) {
-        return asked.formatSupport(TestCluster.PATIENCE).values().stream()
+        return asked.queryFormatSupport(TestCluster.TIMEOUT).values().stream()
                 .flatMap(answer -> answer.join().stream())
                 .anyMatch(FormatSupport::addsPeer);
     }

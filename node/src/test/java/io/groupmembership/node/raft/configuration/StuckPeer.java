@@ -2,7 +2,7 @@ package io.groupmembership.node.raft.configuration;
 
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
-import io.groupmembership.node.raft.ratis.PositionService;
+import io.groupmembership.node.raft.ratis.LogPositionService;
 import io.groupmembership.protocol.api.RaftState;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,10 +25,10 @@ final class StuckPeer implements AutoCloseable {
         byte[] position =
                 new LogPosition(List.of(), 0, LogPosition.NOT_LEADING, formats, Optional.empty(), false).encode();
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(ServerServiceDefinition.builder(PositionService.POSITIONS.getServiceName())
+                .addService(ServerServiceDefinition.builder(LogPositionService.POSITIONS.getServiceName())
                         .addMethod(
-                                PositionService.POSITIONS,
-                                ServerCalls.asyncBidiStreamingCall(answers -> new Answering(position, answers)))
+                                LogPositionService.POSITIONS,
+                                ServerCalls.asyncBidiStreamingCall(answers -> new Responder(position, answers)))
                         .build())
                 .build()
                 .start();
@@ -45,7 +45,7 @@ final class StuckPeer implements AutoCloseable {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Answering(byte[] position, StreamObserver<byte[]> answers) implements StreamObserver<byte[]> {
+    private record Responder(byte[] position, StreamObserver<byte[]> answers) implements StreamObserver<byte[]> {
         @Override
         public void onNext(byte[] question) {
             answers.onNext(position);

@@ -21,7 +21,7 @@ class CommitUrgencyTest {
     private final CommitUrgency urgency = new CommitUrgency(0);
 
     private void append(Command... commands) {
-        urgency.appending(
+        urgency.onAppend(
                 new Batch(
                         1,
                         1,
@@ -43,8 +43,8 @@ class CommitUrgencyTest {
     void aChangeOfAGroupAmongThemIsUrgentForAWhile() {
         append(PUT, LEAVE, DELETE);
 
-        assertThat(urgency.isUrgent(CommitUrgency.LASTS_NANOS - 1)).isTrue();
-        assertThat(urgency.isUrgent(CommitUrgency.LASTS_NANOS)).isFalse();
+        assertThat(urgency.isUrgent(CommitUrgency.URGENT_NANOS - 1)).isTrue();
+        assertThat(urgency.isUrgent(CommitUrgency.URGENT_NANOS)).isFalse();
     }
 
     @Test
@@ -64,11 +64,11 @@ class CommitUrgencyTest {
         urgency.raise(1);
         assertThat(heard).hasValue(1);
 
-        urgency.raise(1 + CommitUrgency.LASTS_NANOS);
+        urgency.raise(1 + CommitUrgency.URGENT_NANOS);
         assertThat(heard).hasValue(2);
 
         urgency.removeListener(listener);
-        urgency.raise(10 * CommitUrgency.LASTS_NANOS);
+        urgency.raise(10 * CommitUrgency.URGENT_NANOS);
         assertThat(heard).hasValue(2);
     }
 }

@@ -71,7 +71,7 @@ class FormatGateTest {
     /** A node that has just started may count as silent for a moment. */
     private static void awaitAmended(RaftNode node, Command command) {
         Awaitility.await()
-                .atMost(TestCluster.PATIENCE)
+                .atMost(TestCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> submit(node, command) instanceof Result.Amended);
     }
@@ -137,7 +137,7 @@ class FormatGateTest {
 
             assertThat(submit(held, amend("a", new Amendment.Drained(true)))).isInstanceOf(Result.Amended.class);
             assertThat(level(held)).isEqualTo(FormatLevel.LEVEL_3);
-            assertThat(cluster.ends()).isEmpty();
+            assertThat(cluster.exits()).isEmpty();
         }
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.groupmembership.node.raft.storage.ReachedFile.Reached;
+import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,10 +42,11 @@ class ConfigurationFileTest {
     }
 
     /** What was noted last, while the file had these bytes. */
-    private Reached noted(byte[] bytes) throws IOException {
+    private Watermark noted(byte[] bytes) throws IOException {
         Files.write(current.resolve(ConfigurationFile.NAME), bytes);
-        ConfigurationFile.Found found = new ConfigurationFile(current).find().orElseThrow();
-        return new Reached(1, 1, 10, found.index(), found.sum(), "node-1.a", "");
+        ConfigurationFile.Summary found =
+                new ConfigurationFile(current).readSummary().orElseThrow();
+        return new Watermark(1, 1, 10, found.index(), found.checksum(), "node-1.a", "");
     }
 
     private List<LogSegment> logUpTo(long last, byte[]... configurations) {
@@ -57,16 +58,16 @@ class ConfigurationFileTest {
                 current.resolve("log_inprogress_0"), 0, -1, last, 1, 100, LogSegment.Flaw.NONE, byIndex));
     }
 
-    private void check(Reached reached, byte[] now, List<LogSegment> log, long base) throws IOException {
+    private void check(Watermark watermark, byte[] now, List<LogSegment> log, long base) throws IOException {
         Files.write(current.resolve(ConfigurationFile.NAME), now);
-        new ConfigurationFile(current).check(reached, log, base, DamagedDataException::new);
+        new ConfigurationFile(current).checkOrRepair(watermark, log, base, DamagedDataException::new);
     }
 
     @Test
     void aFileThatArrivedAheadOfItsSnapshotIsAccepted() throws IOException {
         // given a peer that nothing was noted of, and one that had another configuration
-        Reached fresh = Reached.nothing("node-1.a");
-        Reached old = noted(AT_10);
+        Watermark fresh = Watermark.initial("node-1.a");
+        Watermark old = noted(AT_10);
 
         // the file is written with the first part of a snapshot, and may be newer than the snapshot itself
         assertThatCode(() -> check(fresh, AT_20, List.of(), NO_SNAPSHOT)).doesNotThrowAnyException();
@@ -77,7 +78,7 @@ class ConfigurationFileTest {
 
     @Test
     void aFileThatContradictsTheLogCountsAsDamaged() throws IOException {
-        Reached old = noted(AT_10);
+        Watermark old = noted(AT_10);
         byte[] others = configuration(20, "node-8", "node-9");
 
         assertThatExceptionOfType(DamagedDataException.class)
@@ -88,7 +89,7 @@ class ConfigurationFileTest {
 
     @Test
     void anOutdatedFileIsRewrittenFromTheLogOrRefused() throws IOException {
-        Reached old = noted(AT_20);
+        Watermark old = noted(AT_20);
 
         check(old, AT_10, logUpTo(30, AT_10, AT_20), NO_SNAPSHOT);
 

@@ -22,6 +22,6 @@ class CopiedVolumeTest {
         "10.0.0.1, demo-0.demo-nodes.shop.svc,"
     })
     void onlyAMoveBetweenNamespacesIsACopy(String before, String now, @Nullable String origin) {
-        assertThat(CopiedVolume.origin(at(before), at(now))).isEqualTo(Optional.ofNullable(origin));
+        assertThat(CopiedVolume.originalNamespace(at(before), at(now))).isEqualTo(Optional.ofNullable(origin));
     }
 }

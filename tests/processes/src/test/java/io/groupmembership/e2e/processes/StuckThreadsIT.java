@@ -59,7 +59,7 @@ class StuckThreadsIT {
     @ParameterizedTest
     @CsvSource({
         "monitor, " + MONITOR + ", pass",
-        "leader-loop, io.groupmembership.node.detection.LeaderLoop, turn",
+        "leader-loop, io.groupmembership.node.detection.LeaderLoop, runOnce",
         "state-machine, " + STATE + ", apply"
     })
     void aLeaderWithAStuckThreadGivesWayAndIsNotElectedAndNobodyIsFenced(String part, String className, String method)

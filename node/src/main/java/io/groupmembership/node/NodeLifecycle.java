@@ -1,0 +1,172 @@
+package io.groupmembership.node;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.NodeRecord;
+import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.node.access.EvictionCauses;
+import io.groupmembership.node.access.Pods;
+import io.groupmembership.node.detection.LeaderLoop;
+import io.groupmembership.node.detection.MonitorAssignments;
+import io.groupmembership.node.detection.PeerMessenger;
+import io.groupmembership.node.http.Connections;
+import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.monitor.HeartbeatDetector;
+import io.groupmembership.node.monitor.MemberKeyProvider;
+import io.groupmembership.node.monitor.ProbeNetworks;
+import io.groupmembership.node.plans.LeadLoop;
+import io.groupmembership.node.plans.PlanLoop;
+import io.groupmembership.node.plans.ShardLoop;
+import io.groupmembership.node.plans.Successors;
+import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.node.tls.NodeTls;
+import io.groupmembership.node.tls.PlainText;
+import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.clock.ThisMachine;
+import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assembles a node, starts its parts in order, and stops them in reverse order. */
+@ApplicationScoped
+public class NodeLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
+
+    /** After all listeners to the state have registered. */
+    private static final int LAST = 10_000;
+
+    private static final BootClock CLOCK = BootClock.system();
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final NodeIdentity identity;
+    private final RaftNode raft;
+    private final ClusterTiming timing;
+    private final MemberKeyProvider keys;
+    private final NodeTls tls;
+    private final NodeSettings settings;
+    private final ProbeNetworks networks;
+    private final Pods pods;
+    private final MissedHeartbeats missed;
+    private final Successors successors;
+    private @Nullable HeartbeatDetector detector;
+    private @Nullable LeaderLoop leaderLoop;
+    private @Nullable PeerMessenger messenger;
+    private final List<PlanLoop<?>> plans;
+
+    @Inject
+    public NodeLifecycle(
+            NodeIdentity identity,
+            RaftNode raft,
+            ClusterTiming timing,
+            MemberKeyProvider keys,
+            NodeTls tls,
+            NodeSettings settings,
+            ProbeNetworks networks,
+            Pods pods,
+            MissedHeartbeats missed,
+            Successors successors) {
+        this.successors = successors;
+        this.networks = networks;
+        this.pods = pods;
+        this.missed = missed;
+        this.identity = identity;
+        this.raft = raft;
+        this.plans = List.of(new ShardLoop(raft, missed), new LeadLoop(raft, missed, successors));
+        this.timing = timing;
+        this.keys = keys;
+        this.tls = tls;
+        this.settings = settings;
+    }
+
+    void start(@Observes @Priority(LAST) StartupEvent event, Connections connections) throws IOException {
+        PlainText.warning(tls.isOn(), identity.bind(), settings.insecure()).ifPresent(LOG::warn);
+        OpenFileLimit files = OpenFileLimit.ofThisProcess();
+        if (files.maxStreams() < settings.maxWatchers()) {
+            LOG.info(
+                    "this process may open {} files, so it serves only {} streams, not {} as set by gm.max-watchers:"
+                            + " raise the limit (ulimit -n)",
+                    files.max(),
+                    files.maxStreams(),
+                    settings.maxWatchers());
+        }
+        settings.nodeLease()
+                .ifPresent(_ -> LOG.warn(
+                        "gm.node-lease is obsolete and ignored: the lease is {} ms on all nodes",
+                        timing.nodeLeaseMillis()));
+        String nodeId = identity.self().nodeId();
+        LeaderLoop newLeaderLoop = new LeaderLoop(raft, registration(), timing, CLOCK::nanos);
+        long bootId = ThisMachine.named(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
+        PeerMessenger newMessenger = new PeerMessenger(nodeId, bootId, timing, raft, newLeaderLoop, missed, successors);
+        leaderLoop = newLeaderLoop;
+        messenger = newMessenger;
+        raft.onMessage(newMessenger::onMessage);
+        HeartbeatDetector newDetector = HeartbeatDetector.open(
+                new InetSocketAddress(identity.bind(), identity.self().udpPort()),
+                newMessenger,
+                new HeartbeatDetector.Settings(nodeId, timing, keys, CLOCK::nanos, networks));
+        detector = newDetector;
+        newMessenger.setDetector(newDetector);
+        connections.setRenewalCheck(() -> newDetector.stats().isRenewalLate());
+        newLeaderLoop.setProber(member -> newDetector.probe(member, LeaderLoop.REJOIN_REQUESTER));
+        raft.addListener(new MonitorAssignments(nodeId, raft, newDetector));
+        EvictionCauses causes =
+                new EvictionCauses(nodeId, pods, () -> raft.role().isLeader());
+        raft.addListener(causes);
+        newLeaderLoop.setExplainer(causes::explained);
+        raft.start();
+        newLeaderLoop.start();
+        plans.forEach(PlanLoop::start);
+        LOG.info(
+                "{} of cluster {} serves {}, leases by {}",
+                identity.self().peerId(),
+                identity.cluster().name(),
+                httpAddress(),
+                CLOCK.source().word());
+    }
+
+    private Command.NodeUp registration() {
+        String nodeId = identity.self().nodeId();
+        return new Command.NodeUp(
+                nodeId,
+                httpAddress(),
+                identity.udpAddress(),
+                NodeRecord.hashKey(nodeId, httpAddress(), identity.cluster().name()));
+    }
+
+    private String httpAddress() {
+        return identity.httpAddress(tls.isOn());
+    }
+
+    void stop(@Observes ShutdownEvent event) {
+        plans.forEach(PlanLoop::close);
+        if (detector != null) {
+            detector.stopBeating();
+        }
+        if (leaderLoop != null) {
+            leaderLoop.leave(LEAVE_TIMEOUT);
+        }
+        raft.stop(LEAVE_TIMEOUT);
+        if (detector != null) {
+            detector.close();
+        }
+        if (messenger != null) {
+            messenger.close();
+        }
+    }
+
+    /** The detector, once the node has started. */
+    public @Nullable HeartbeatDetector detector() {
+        return detector;
+    }
+}

@@ -1,0 +1,89 @@
+package io.groupmembership.node.identity;
+
+import io.groupmembership.protocol.heartbeat.ClusterSecrets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster's secrets, reloaded while the node runs.
+ *
+ * <p>An appended secret is accepted as soon as it is read, and used after a grace period: by then every node has read
+ * it, and accepts what the others seal. If the secret in use is removed, the last one is used at once. An unreadable
+ * file changes nothing.
+ */
+public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadingSecrets.class);
+
+    private final Optional<Path> file;
+    private final long graceNanos;
+    private final LongSupplier clock;
+    private volatile ClusterSecrets current;
+    private String problem = "";
+    private int appended;
+    private long appendedNanos;
+
+    /**
+     * Reads the file for the first time; its last secret is used at once.
+     *
+     * @param clock nanoseconds
+     * @throws InvalidSetupException if the file can't be read or is invalid
+     */
+    public ReloadingSecrets(Optional<Path> file, UUID clusterId, Duration grace, LongSupplier clock) {
+        this.file = file;
+        this.graceNanos = grace.toNanos();
+        this.clock = clock;
+        this.current = SecretsFile.read(file, clusterId);
+    }
+
+    /** Returns the same object until something has changed. */
+    @Override
+    public ClusterSecrets get() {
+        return current;
+    }
+
+    public synchronized void refresh() {
+        if (file.isEmpty()) {
+            return;
+        }
+        try {
+            adopt(SecretsFile.parse(file.get()));
+            problem = "";
+        } catch (IOException | IllegalArgumentException e) {
+            String now = e.toString();
+            if (!now.equals(problem)) {
+                LOG.warn(
+                        "gm.secrets-file {} can't be reloaded, and the previous secrets stay in use: {}",
+                        file.get(),
+                        e.getMessage());
+                problem = now;
+            }
+        }
+    }
+
+    private void adopt(ClusterSecrets read) {
+        int before = current.inUse().keyId();
+        int last = read.inUse().keyId();
+        if (last != before && last != appended) {
+            appended = last;
+            appendedNanos = clock.getAsLong();
+        }
+        boolean stays =
+                last != before && read.find(before).isPresent() && clock.getAsLong() - appendedNanos < graceNanos;
+        ClusterSecrets wanted = stays ? read.using(before) : read;
+        if (wanted.equals(current)) {
+            return;
+        }
+        current = wanted;
+        LOG.info(
+                "heartbeats are sealed with secret {}; accepted secrets: {}",
+                wanted.inUse().keyId(),
+                wanted);
+    }
+}

@@ -1,0 +1,98 @@
+package io.groupmembership.node.monitor;
+
+import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.lease.GrantedLease;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A member without an agent: an accepted connection, or an HTTP status, counts as the ack of a ping. */
+final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
+    private static final int RESULT_CHARACTERS = 60;
+
+    private final LoopContext context;
+    private final ProbeTarget probeTarget;
+    private long acks;
+    /** The failures of the last ping, one for each address of the host; empty if it was answered. */
+    private final List<String> failures = new ArrayList<>();
+
+    private boolean allTried;
+
+    AgentlessMember(
+            MonitoredMember member,
+            GrantedLease lease,
+            long nowNanos,
+            long firstNanos,
+            ViewNumber group,
+            MonitorDriver driver,
+            LoopContext context) {
+        super(member, lease, nowNanos, firstNanos, group, MemberAddress.of(member, context.hosts(), nowNanos), driver);
+        this.context = context;
+        this.probeTarget = new ProbeTarget(address, member, this);
+    }
+
+    /**
+     * Pings with one attempt, which may take a whole interval: a late answer also counts for the pings sent meanwhile.
+     */
+    @Override
+    void ping(long sequence) {
+        if (address.target().isEmpty()) {
+            context.hosts().refresh(address.host(), context.nowNanos());
+            address.host().problem().ifPresentOrElse(this::onFailed, this::onSendFailed);
+        } else if (!context.agentlessProber().request(probeTarget, context.nowNanos(), intervalNanos())) {
+            context.counters().lateTicks++;
+            onSendFailed();
+        }
+    }
+
+    @Override
+    public void onReached() {
+        failures.clear();
+        address.onAnswer();
+        driver.onReached(this, ++acks);
+    }
+
+    /**
+     * Tries the host's next address: a name may have several addresses, and the member may listen on only one of them.
+     */
+    @Override
+    public void onFailed(String result) {
+        if (allTried) {
+            failures.clear();
+        }
+        failures.add(address.target().map(at -> format(at) + ": ").orElse("") + result);
+        allTried = !address.tryNext();
+        if (!allTried) {
+            boolean _ = context.agentlessProber().request(probeTarget, context.nowNanos(), intervalNanos());
+        }
+    }
+
+    private static String format(InetSocketAddress at) {
+        return new HostPort(at.getAddress().getHostAddress(), at.getPort()).toString();
+    }
+
+    @Override
+    boolean usesTcp() {
+        return false;
+    }
+
+    @Override
+    Evidence extendEvidence(Evidence evidence, String nodeId) {
+        List<Evidence.Probe> probes = new ArrayList<>(evidence.probes());
+        for (String result : failures) {
+            probes.add(new Evidence.Probe(
+                    nodeId,
+                    member().mode().word(),
+                    result.length() <= RESULT_CHARACTERS ? result : result.substring(0, RESULT_CHARACTERS)));
+        }
+        return new Evidence(evidence.lastAckMillisAgo(), probes, evidence.monitorHealth());
+    }
+
+    @Override
+    void close() {
+        context.agentlessProber().close(probeTarget);
+    }
+}

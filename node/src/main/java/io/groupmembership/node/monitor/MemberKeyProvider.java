@@ -1,0 +1,59 @@
+package io.groupmembership.node.monitor;
+
+import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.protocol.heartbeat.ClusterSecrets;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.heartbeat.RequestProof;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * The keys that members' datagrams are sealed with.
+ *
+ * @param secrets returns the same object until something has changed
+ */
+public record MemberKeyProvider(UUID clusterId, Supplier<ClusterSecrets> secrets) {
+    /** Keys from secrets that never change. */
+    public MemberKeyProvider(UUID clusterId, ClusterSecrets secrets) {
+        this(clusterId, () -> secrets);
+    }
+
+    /** The key that a joining member is given. */
+    public HeartbeatKey of(String namespace, String group, String memberId, long incarnation) {
+        return secrets.get().inUse().memberKey(clusterId, namespace, group, memberId, incarnation);
+    }
+
+    /** The key that a proof names; empty if this node does not have that secret. */
+    public Optional<HeartbeatKey> of(String namespace, String group, RequestProof proof) {
+        return secrets.get()
+                .find(proof.keyId())
+                .map(secret -> secret.memberKey(clusterId, namespace, group, proof.memberId(), proof.incarnation()));
+    }
+
+    KeySelector of(MonitoredMember member) {
+        KeySelector choice = new KeySelector(List.of());
+        renew(choice, member);
+        return choice;
+    }
+
+    /** Updates a choice's keys if the secrets have changed. */
+    void renew(KeySelector choice, MonitoredMember member) {
+        ClusterSecrets now = secrets.get();
+        if (choice.updateSecrets(now)) {
+            choice.setKeys(keys(member, now));
+        }
+    }
+
+    private List<HeartbeatKey> keys(MonitoredMember member, ClusterSecrets now) {
+        return now.inUseFirst().stream()
+                .map(secret -> secret.memberKey(
+                        clusterId,
+                        member.group().namespace(),
+                        member.group().name(),
+                        member.memberId(),
+                        member.incarnation()))
+                .toList();
+    }
+}

@@ -1,0 +1,278 @@
+package io.groupmembership.node.monitor;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.detection.ChangeNotification;
+import io.groupmembership.membership.detection.LastChangeIndex;
+import io.groupmembership.membership.detection.MemberMonitor;
+import io.groupmembership.membership.detection.MonitorActions;
+import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.membership.detection.NodeMonitor;
+import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
+import io.groupmembership.protocol.heartbeat.Availability;
+import io.groupmembership.protocol.heartbeat.Datagram;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.GrantedLease;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The members that this node monitors. Carries out the decisions of {@link NodeMonitor}, and collects the reports for
+ * others. Used only on the event loop.
+ */
+final class MonitorDriver implements MonitorActions {
+    /** Further notices to silent members are sent only once, because each keeps its member in memory for minutes. */
+    private static final int MAX_REPEATED_NOTICES = 16_384;
+
+    final LastChangeIndex lastChanges = new LastChangeIndex();
+
+    private final LoopContext context;
+    private final LongSupplier clock;
+    private final HostResolver hosts;
+    private final LoopCounters counters;
+    private final ViewNumbers groups;
+    private final TimerQueue timers;
+    private final String nodeId;
+    private final NodeMonitor monitor;
+    private List<Command.Removal> suspected = new ArrayList<>();
+    private List<PeerMessage.SeatReport> seatReports = new ArrayList<>();
+    private List<Command.Assignment> assignments = new ArrayList<>();
+    private List<Command.SeatMove> seatMoves = new ArrayList<>();
+    private List<PeerMessage.ProbeRequest> questions = new ArrayList<>();
+    private final Map<PeerMessage.ProbeRequest, Availability> disconnected = new HashMap<>();
+    private boolean unreadAcks;
+    private int carriedByTcp;
+    private int notices;
+
+    /** Creates the rules that make the decisions. */
+    interface MonitorFactory {
+        NodeMonitor create(MonitorActions actions);
+    }
+
+    MonitorDriver(LoopContext context, ViewNumbers groups, TimerQueue timers, String nodeId, MonitorFactory rules) {
+        this.context = context;
+        this.clock = context.clock();
+        this.hosts = context.hosts();
+        this.counters = context.counters();
+        this.groups = groups;
+        this.timers = timers;
+        this.nodeId = nodeId;
+        this.monitor = rules.create(this);
+    }
+
+    /** The number of monitored members. */
+    int size() {
+        return monitor.monitors().size();
+    }
+
+    /** The number of members whose newest ack came over TCP. */
+    int carriedByTcp() {
+        return carriedByTcp;
+    }
+
+    NodeMonitor monitor() {
+        return monitor;
+    }
+
+    /** Sets whether there may be unread acks. */
+    void setUnreadAcks(boolean isUnread) {
+        unreadAcks = isUnread;
+    }
+
+    // ---- assignments
+
+    @Override
+    public MemberMonitor createMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
+        ViewNumber group = groups.acquire(member);
+        return switch (member.mode()) {
+            case UDP -> new AgentMember(member, lease, nowNanos, firstNanos, group, this, context);
+            case TCP, HTTP -> new AgentlessMember(member, lease, nowNanos, firstNanos, group, this, context);
+        };
+    }
+
+    @Override
+    public void onEnded(MemberMonitor monitored) {
+        PingedMember member = pinged(monitored);
+        timers.cancel(member.timer);
+        member.close();
+        carriedByTcp -= member.usesTcp() ? 1 : 0;
+        hosts.release(member.address.host());
+        groups.release(member.group);
+    }
+
+    /** All watches of this node's monitor were created by {@link #createMonitor}. */
+    private static PingedMember pinged(MemberMonitor monitored) {
+        return (PingedMember) monitored;
+    }
+
+    // ---- turns and acks
+
+    /** Runs a member that is due, and returns its next time. */
+    long onTimer(PingedMember member, long nowNanos) {
+        long lateNanos = nowNanos - member.dueNanos();
+        counters.recordLag(lateNanos);
+        if (unreadAcks || lateNanos > member.pingSpacingNanos()) {
+            counters.lateTicks++;
+        }
+        monitor.tick(member, nowNanos, unreadAcks);
+        if (member instanceof AgentMember leased) {
+            leased.countLapsedLease(nowNanos);
+        }
+        return member.dueNanos();
+    }
+
+    /** Handles a well-formed ack over UDP. */
+    void onAck(Datagram ack) {
+        if (monitor.find(ack.incarnation(), ack.seat()) instanceof AgentMember member) {
+            boolean _ = member.onAck(ack, DatagramPath.UDP);
+        } else {
+            counters.strayAcks++;
+        }
+    }
+
+    /** A member without an agent accepted a connection, or answered over it. */
+    void onReached(AgentlessMember member, long ackSequence) {
+        if (monitor.onAck(member, member.epoch(), ackSequence, 0, clock.getAsLong()) != NodeMonitor.IGNORED) {
+            counters.recordAck();
+            timers.updatePriority(member.timer);
+        }
+    }
+
+    /** Updates the member's priority after an ack, and the count of members over TCP, because its path may have changed. */
+    void afterAck(AgentMember member, boolean byTcpBefore) {
+        timers.updatePriority(member.timer);
+        if (byTcpBefore != member.usesTcp()) {
+            carriedByTcp += byTcpBefore ? -1 : 1;
+        }
+    }
+
+    // ---- actions of the rules
+
+    @Override
+    public void ping(MemberMonitor monitored, long sequence) {
+        pinged(monitored).ping(sequence);
+    }
+
+    @Override
+    public void notifyChange(MemberMonitor monitored, ChangeNotification notice) {
+        if (!(monitored instanceof AgentMember member)) {
+            return;
+        }
+        boolean repeats = notices++ < MAX_REPEATED_NOTICES || monitored.missedRounds() == 0;
+        TimerQueue.Timer timer = new TimerQueue.Timer() {
+            @Override
+            TimerQueue.Priority priority() {
+                return monitored.missedRounds() > 0 ? TimerQueue.Priority.SILENT : TimerQueue.Priority.NORMAL;
+            }
+
+            @Override
+            long fire(long nowNanos) {
+                OptionalLong next = notice.send(nowNanos, member::pingOutsideRounds);
+                if (repeats && next.isPresent()) {
+                    return next.getAsLong();
+                }
+                notices--;
+                return NEVER;
+            }
+        };
+        timers.set(timer, clock.getAsLong());
+    }
+
+    @Override
+    public void onRoundMissed(MemberMonitor monitored) {
+        counters.misses++;
+        hosts.refresh(pinged(monitored).address.host(), clock.getAsLong());
+    }
+
+    @Override
+    public void requestPeerProbes(MemberMonitor monitored) {
+        questions.add(NodeMonitor.probeRequest(monitored));
+    }
+
+    @Override
+    public void onDisconnected(MemberMonitor monitored, Availability availability) {
+        disconnected.put(NodeMonitor.probeRequest(monitored), availability);
+    }
+
+    @Override
+    public void suspect(MemberMonitor monitored, LeaveReason reason) {
+        counters.reports++;
+        suspected.add(NodeMonitor.removal(monitored, evidence(monitored)));
+    }
+
+    @Override
+    public void report(MemberMonitor monitored, PeerMessage.SeatState state) {
+        boolean onlyMissing = state == PeerMessage.SeatState.MISSING;
+        counters.reports += onlyMissing ? 0 : 1;
+        seatReports.add(new PeerMessage.SeatReport(
+                monitored.seat(),
+                state,
+                NodeMonitor.removal(monitored, onlyMissing ? Evidence.NONE : evidence(monitored))));
+    }
+
+    private Evidence evidence(MemberMonitor monitored) {
+        return pinged(monitored)
+                .extendEvidence(monitor.evidence(monitored, clock.getAsLong(), counters.health(size())), nodeId);
+    }
+
+    @Override
+    public void assign(MemberMonitor monitored, String to) {
+        if (monitored.isOneOfThree()) {
+            seatMoves.add(NodeMonitor.seatMove(monitored, to));
+            return;
+        }
+        MonitoredMember member = monitored.member();
+        assignments.add(new Command.Assignment(
+                member.group(), member.memberId(), member.incarnation(), monitored.epoch(), to, true));
+    }
+
+    @Override
+    public void reschedule(MemberMonitor monitored) {
+        timers.set(pinged(monitored).timer, monitored.dueNanos());
+    }
+
+    // ---- reports to others
+
+    /** Sends the reports of seats, which must not wait for others. */
+    void flushSeatReports(MonitorListener listener) {
+        if (!seatReports.isEmpty()) {
+            List<PeerMessage.SeatReport> batch = seatReports;
+            seatReports = new ArrayList<>();
+            listener.onSeatReports(batch);
+        }
+    }
+
+    /** Sends the other collected reports, and clears them. */
+    void flushReports(MonitorListener listener) {
+        if (!suspected.isEmpty()) {
+            List<Command.Removal> batch = suspected;
+            suspected = new ArrayList<>();
+            listener.onSuspected(batch);
+        }
+        if (!assignments.isEmpty()) {
+            List<Command.Assignment> batch = assignments;
+            assignments = new ArrayList<>();
+            listener.reassign(batch);
+        }
+        if (!seatMoves.isEmpty()) {
+            List<Command.SeatMove> batch = seatMoves;
+            seatMoves = new ArrayList<>();
+            listener.moveSeats(batch);
+        }
+        if (!disconnected.isEmpty()) {
+            listener.onDisconnected(Map.copyOf(disconnected));
+            disconnected.clear();
+        }
+        if (!questions.isEmpty()) {
+            List<PeerMessage.ProbeRequest> batch = questions;
+            questions = new ArrayList<>();
+            listener.requestProbes(batch);
+        }
+    }
+}

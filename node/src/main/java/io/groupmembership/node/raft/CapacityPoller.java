@@ -1,0 +1,85 @@
+package io.groupmembership.node.raft;
+
+import io.groupmembership.node.raft.budget.NodeCapacity;
+import io.groupmembership.node.raft.budget.StateBudget;
+import io.groupmembership.node.raft.ratis.InboundReachability;
+import io.groupmembership.node.raft.ratis.PatchedServerRpc;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Tells the budget how much each node can hold. Nodes of fcad2efe and older don't say, and so don't count. The answers
+ * also show which nodes are back after a restart.
+ */
+final class CapacityPoller implements Runnable {
+    static final Duration PERIOD = Duration.ofSeconds(2);
+
+    private final RaftServer.Division division;
+    private final LogPositionClient positions;
+    private final Path volume;
+    private final StateBudget budget;
+    private final InboundReachability reachability;
+    private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
+
+    CapacityPoller(
+            RaftServer.Division division,
+            LogPositionClient positions,
+            Path volume,
+            StateBudget budget,
+            InboundReachability reachability) {
+        this.division = division;
+        this.positions = positions;
+        this.volume = volume;
+        this.budget = budget;
+        this.reachability = reachability;
+    }
+
+    @Override
+    public void run() {
+        Collection<RaftPeer> peers = division.getRaftConf().getAllPeers();
+        budget.setNodes(
+                peers.stream().map(peer -> RaftPeers.nodeId(peer.getId())).collect(Collectors.toSet()));
+        budget.setCapacity(RaftPeers.nodeId(division.getId()), NodeCapacity.ofThisNode(volume));
+        unreachable.retainAll(peers.stream().map(RaftPeer::getId).toList());
+        var _ = peers.stream()
+                .filter(peer -> !peer.getId().equals(division.getId()))
+                .map(this::poll)
+                .reduce(CompletableFuture.completedFuture(0), (one, other) -> one.thenCombine(other, Integer::sum))
+                .thenAccept(reachability::setRespondingPeers);
+        budget.measureLimits();
+    }
+
+    /** Completes with 1 if the peer has told its capacity, and otherwise with 0. */
+    private CompletableFuture<Integer> poll(RaftPeer peer) {
+        return positions.request(peer, PERIOD).handle((position, failure) -> {
+            if (failure != null) {
+                unreachable.add(peer.getId());
+                return 0;
+            }
+            if (unreachable.remove(peer.getId())) {
+                reconnect(peer.getId());
+            }
+            position.capacity().ifPresent(capacity -> budget.setCapacity(RaftPeers.nodeId(peer.getId()), capacity));
+            return position.capacity().isPresent() ? 1 : 0;
+        });
+    }
+
+    /**
+     * A follower does not use its connection to another follower, so that may still lead to the old address. If it became
+     * the leader, it would need seconds to find that out. A leader's appenders look after their own connections.
+     */
+    private void reconnect(RaftPeerId peer) {
+        if (division.getInfo().isFollower()
+                && division.getRaftServer().getServerRpc() instanceof PatchedServerRpc rpc) {
+            rpc.reconnect(peer);
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.groupmembership.node.raft;
+
+import io.groupmembership.membership.peers.LogPosition;
+import io.groupmembership.membership.wire.CorruptDataException;
+import io.groupmembership.node.raft.ratis.LogPositionService;
+import io.groupmembership.protocol.tls.ReloadingTls;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks other nodes for the positions of their logs, on the port and with the TLS of Ratis's own protocol.
+ * {@link PeerMessageSender} would need more threads, and an older node that does not know the question would close its
+ * connection. Here it answers that the method does not exist.
+ *
+ * <p>Questions to a node share one stream, and are answered in order. A question fails once the oldest unanswered one
+ * has waited for its limit, so further questions to a silent node fail at once. The connection stays for {@value
+ * #SILENCE_TIMEOUT_MILLIS} ms, because setting it up may take longer than a question can wait. After it has ended, questions
+ * fail for {@value #RECONNECT_DELAY_MILLIS} ms: otherwise each read would connect to a node that is down or too old to answer.
+ */
+public final class LogPositionClient implements AutoCloseable {
+    private static final long SWEEP_MILLIS = 50;
+    private static final long SILENCE_TIMEOUT_MILLIS = 2_000;
+    private static final long RECONNECT_DELAY_MILLIS = 500;
+
+    private final byte[] groupId;
+    private final long silenceTimeoutNanos;
+    private final @Nullable SslContext tls;
+    private final Map<String, PeerStream> streams = new ConcurrentHashMap<>();
+    private final Thread sweeper = Thread.ofVirtual().name("peer-questions").unstarted(this::failOverdue);
+
+    private final Semaphore requestSent = new Semaphore(0);
+    private volatile boolean sweeperIdle;
+
+    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls) {
+        this(groupId, tls, Duration.ofMillis(SILENCE_TIMEOUT_MILLIS));
+    }
+
+    /** @param silenceTimeout how long a connection may stay without an answer */
+    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceTimeout) {
+        this.silenceTimeoutNanos = silenceTimeout.toNanos();
+        this.groupId = groupId.toByteString().toByteArray();
+        this.tls = GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(RaftTls.parameters(tls)));
+        sweeper.start();
+    }
+
+    /** Fails if the node does not answer in time. */
+    CompletableFuture<LogPosition> request(RaftPeer peer, Duration timeout) {
+        PeerStream stream = streams.get(peer.getAddress());
+        if (stream == null || stream.isReplaceable()) {
+            stream = streams.compute(
+                    peer.getAddress(),
+                    (address, known) -> known == null || known.isReplaceable() ? new PeerStream(address) : known);
+        }
+        return stream.request(timeout.toNanos());
+    }
+
+    /**
+     * Fails late questions. There is one timer for all of them, because a timer for each would cost more than the
+     * question. It rests if there are none.
+     */
+    private void failOverdue() {
+        try {
+            while (true) {
+                sweeperIdle = true;
+                if (streams.values().stream().noneMatch(PeerStream::isWaiting)) {
+                    requestSent.acquire();
+                }
+                sweeperIdle = false;
+                requestSent.drainPermits();
+                Thread.sleep(SWEEP_MILLIS);
+                long now = System.nanoTime();
+                streams.values().forEach(stream -> stream.failOverdue(now));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        sweeper.interrupt();
+        streams.values().forEach(stream -> stream.end(Status.CANCELLED));
+    }
+
+    /** The questions to one node, and their stream. */
+    private final class PeerStream implements StreamObserver<byte[]> {
+        private final ManagedChannel channel;
+        private final StreamObserver<byte[]> requests;
+        private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
+        private volatile @Nullable Throwable endedBy;
+        private volatile long endedNanos;
+
+        private record PendingRequest(long sinceNanos, long timeoutNanos, CompletableFuture<LogPosition> answer) {}
+
+        private PeerStream(String address) {
+            NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
+                    .proxyDetector(_ -> null)
+                    .disableRetry()
+                    .directExecutor();
+            channel = tls == null
+                    ? builder.usePlaintext().build()
+                    : builder.sslContext(tls).build();
+            requests = ClientCalls.asyncBidiStreamingCall(
+                    channel.newCall(LogPositionService.POSITIONS, CallOptions.DEFAULT), this);
+        }
+
+        private synchronized CompletableFuture<LogPosition> request(long timeoutNanos) {
+            Throwable failure = endedBy;
+            if (failure != null) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            long now = System.nanoTime();
+            if (silenceNanos(now) > timeoutNanos) {
+                return CompletableFuture.failedFuture(Status.DEADLINE_EXCEEDED.asException());
+            }
+            CompletableFuture<LogPosition> answer = new CompletableFuture<>();
+            waiting.add(new PendingRequest(now, timeoutNanos, answer));
+            if (sweeperIdle) {
+                requestSent.release();
+            }
+            requests.onNext(groupId);
+            return answer;
+        }
+
+        /** Takes no lock, because the caller may hold this object's. */
+        private boolean isReplaceable() {
+            return endedBy != null
+                    && System.nanoTime() - endedNanos > TimeUnit.MILLISECONDS.toNanos(RECONNECT_DELAY_MILLIS);
+        }
+
+        private synchronized boolean isWaiting() {
+            return !waiting.isEmpty();
+        }
+
+        private synchronized long silenceNanos(long nowNanos) {
+            PendingRequest first = waiting.peek();
+            return first == null ? 0 : nowNanos - first.sinceNanos();
+        }
+
+        /** Late questions keep their place in the queue, because their answers may still come. */
+        private void failOverdue(long nowNanos) {
+            long silenceNanos;
+            List<PendingRequest> late;
+            synchronized (this) {
+                silenceNanos = silenceNanos(nowNanos);
+                late = waiting.stream()
+                        .filter(one -> silenceNanos > one.timeoutNanos()
+                                && !one.answer().isDone())
+                        .toList();
+            }
+            late.forEach(one -> one.answer().completeExceptionally(Status.DEADLINE_EXCEEDED.asException()));
+            if (silenceNanos > silenceTimeoutNanos) {
+                end(Status.DEADLINE_EXCEEDED);
+            }
+        }
+
+        @Override
+        public void onNext(byte[] bytes) {
+            PendingRequest request;
+            synchronized (this) {
+                request = waiting.poll();
+            }
+            if (request == null) {
+                return;
+            }
+            try {
+                request.answer().complete(LogPosition.decode(bytes));
+            } catch (CorruptDataException e) {
+                request.answer().completeExceptionally(e);
+            }
+        }
+
+        private void end(Status reason) {
+            onError(reason.asException());
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            List<PendingRequest> unanswered;
+            synchronized (this) {
+                if (endedBy == null) {
+                    endedNanos = System.nanoTime();
+                    endedBy = failure;
+                }
+                unanswered = new ArrayList<>(waiting);
+                waiting.clear();
+            }
+            channel.shutdownNow();
+            unanswered.forEach(request -> request.answer().completeExceptionally(failure));
+        }
+
+        @Override
+        public void onCompleted() {
+            end(Status.UNAVAILABLE);
+        }
+    }
+}

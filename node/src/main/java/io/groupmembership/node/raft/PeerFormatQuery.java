@@ -1,0 +1,39 @@
+package io.groupmembership.node.raft;
+
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.peers.LogPosition;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** Asks the nodes of the configuration which format levels they accept. Answers are not kept: a restart changes them. */
+record PeerFormatQuery(RaftServer.Division division, LogPositionClient positions) {
+    /** See {@code Replica#formatSupport}. */
+    Map<String, CompletableFuture<Optional<FormatSupport>>> queryAll(Duration timeout) {
+        Map<String, CompletableFuture<Optional<FormatSupport>>> answers = new TreeMap<>();
+        for (RaftPeer peer : division.getRaftConf().getAllPeers()) {
+            answers.put(RaftPeers.nodeId(peer.getId()), query(peer, timeout));
+        }
+        return answers;
+    }
+
+    CompletableFuture<Optional<FormatSupport>> query(RaftPeer peer, Duration timeout) {
+        if (peer.getId().equals(division.getId())) {
+            return CompletableFuture.completedFuture(Optional.of(MembershipStateMachine.formatSupportOf(division)));
+        }
+        return positions
+                .request(peer, timeout)
+                .thenApply(LogPosition::formats)
+                .thenApply(Optional::of)
+                .exceptionally(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        // the first release does not know the question
+                        ? Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_1))
+                        : Optional.empty());
+    }
+}

@@ -1,0 +1,35 @@
+package io.groupmembership.node.raft.budget;
+
+import io.groupmembership.membership.StateSize;
+import java.nio.file.Path;
+
+/** How much of a node's heap and volume the state may take. {@code docs/internals/bounds.md} has the rest. */
+public final class NodeCapacity {
+    private static final long RESERVE_BYTES = 384L << 20;
+
+    /** Two snapshots stay while a third is written and a backup is sent. Histories and the log need two more shares. */
+    private static final int SHARES_OF_A_VOLUME = 6;
+
+    private NodeCapacity() {}
+
+    /** Reads the volume's size each time, because a volume can grow. */
+    public static StateSize ofThisNode(Path volume) {
+        return of(Runtime.getRuntime().maxMemory(), volumeBytes(volume));
+    }
+
+    static StateSize of(long heapBytes, long volumeBytes) {
+        long reserve = Math.min(heapBytes / 2, RESERVE_BYTES + heapBytes / 8);
+        return new StateSize(heapBytes - reserve, volumeBytes / SHARES_OF_A_VOLUME);
+    }
+
+    /** A file system that reports no size counts as large enough. */
+    public static long volumeBytes(Path volume) {
+        long bytes = volume.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : Long.MAX_VALUE;
+    }
+
+    /** The bytes of requests that may wait for a log entry. */
+    public static long queueBytes() {
+        return Math.min(Runtime.getRuntime().maxMemory() / 16, 64L << 20);
+    }
+}

@@ -1,0 +1,128 @@
+package io.groupmembership.node.raft.progress;
+
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
+import io.groupmembership.protocol.api.RaftState;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at a node's progress, and carries out what {@link StallDetector} decides. It has a thread of its own, and needs neither
+ * the disk nor the replicated state, because those may be what is stuck.
+ */
+public final class ProgressWatchdog implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressWatchdog.class);
+
+    private final Map<Subsystem, Long> dueNanos = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+    private volatile boolean fitToLead = true;
+    private volatile Optional<RaftState.Stall> stall = Optional.empty();
+    private long steppedDownInTerm = -1;
+
+    /** @param stepDown ends this node's term as the leader; must return at once */
+    public void start(RaftServer.Division division, Runnable stepDown) {
+        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, stepDown));
+    }
+
+    /** Records that a loop has turned, and when it should do so again. */
+    public void recordLoopIteration(Subsystem loop, Duration period) {
+        dueNanos.put(loop, System.nanoTime() + period.toNanos());
+    }
+
+    public boolean isFitToLead() {
+        return fitToLead;
+    }
+
+    /** Why this node makes no progress; empty if it does, or is idle. */
+    public Optional<RaftState.Stall> stall() {
+        return stall;
+    }
+
+    private void run(RaftServer.Division division, Runnable stepDown) {
+        StallDetector stalls = new StallDetector(System.nanoTime());
+        CpuStarvation starvation = new CpuStarvation(CpuWaitTime::waitedNanos, System.nanoTime());
+        try {
+            while (!closed) {
+                stretchTimeouts(division, starvation.onWakeUp(System.nanoTime()));
+                try {
+                    check(division, stalls, stepDown);
+                    starvation.onCommitIndex(division.getRaftLog().getLastCommittedIndex(), System.nanoTime());
+                } catch (IllegalStateException e) {
+                    LOG.debug("the log is closed", e);
+                }
+                Thread.sleep(StallDetector.PERIOD);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void check(RaftServer.Division division, StallDetector stalls, Runnable stepDown) {
+        RaftLog log = division.getRaftLog();
+        long last = log.getNextIndex() - 1;
+        long flushed = log.getFlushIndex();
+        long committed = log.getLastCommittedIndex();
+        long applied = division.getInfo().getLastAppliedIndex();
+        long nowNanos = System.nanoTime();
+        stalls.beginCheck(nowNanos);
+        stalls.recordProgress(Subsystem.DISK, flushed, last > flushed);
+        stalls.recordProgress(Subsystem.MAJORITY, committed, flushed > committed);
+        stalls.recordProgress(Subsystem.STATE_MACHINE, applied, committed > applied);
+        dueNanos.forEach((loop, due) -> stalls.recordProgress(loop, due, nowNanos - due > 0));
+        stalls.recordLeader(division.getInfo().getLeaderId() != null);
+        fitToLead = stalls.unfitSubsystem().isEmpty();
+        report(stalls.reportableStall());
+
+        long term = division.getInfo().getCurrentTerm();
+        long[] matchIndices = division.getInfo().getFollowerMatchIndices();
+        if (matchIndices == null) {
+            stalls.resetFollowerTiming();
+        } else if (stalls.checkStepDown(
+                        last,
+                        matchIndices,
+                        division.getRaftConf().getCurrentPeers().size())
+                && term != steppedDownInTerm) {
+            steppedDownInTerm = term;
+            stepDown.run();
+            warn("this node gives up the lead: "
+                    + stalls.unfitSubsystem()
+                            .map(Subsystem::reason)
+                            .orElse("its disk is much slower than those of the other nodes"));
+        }
+    }
+
+    private void stretchTimeouts(RaftServer.Division division, int factor) {
+        if (factor != ElectionTimeout.factor(division)) {
+            ElectionTimeout.setFactor(division, factor);
+            warn(
+                    factor == 1
+                            ? "this node has enough processor time again"
+                            : "this node lacks processor time, so it waits up to " + factor
+                                    + " times as long for the others");
+        }
+    }
+
+    private void report(Optional<RaftState.Stall> now) {
+        Optional<RaftState.Stall> before = stall;
+        stall = now;
+        if (!now.map(RaftState.Stall::part).equals(before.map(RaftState.Stall::part))) {
+            warn(now.map(found -> "this node makes no progress: " + found.reason())
+                    .orElse("this node makes progress again"));
+        }
+    }
+
+    /** The node's own log may be on the stalled disk. */
+    private static void warn(String line) {
+        Thread.ofPlatform().name("watchdog-log").daemon().start(() -> LOG.warn(line));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,53 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.time.Duration;
+
+/**
+ * Decides when a node replaces its connection for batches and messages to another node. That fails all requests on it, so
+ * a connection that is only slow must stay. Pure, and not thread-safe; times are those of {@link System#nanoTime}.
+ *
+ * <ol>
+ *   <li>A connection that reports an error is replaced.
+ *   <li>If a request is late, the connection is replaced only if nothing else has been answered since.
+ *   <li>A new connection has four seconds for its first answer, because setting it up takes several round trips.
+ *   <li>Requests that were sent before the connection was opened don't count: they may report the end of the old one.
+ * </ol>
+ */
+final class ClientReconnectPolicy {
+    /** Until the old connection is closed, requests may still use it. */
+    private static final long CLOSING_NANOS = Duration.ofMillis(300).toNanos();
+
+    private static final long FIRST_ANSWER_NANOS = Duration.ofSeconds(4).toNanos();
+
+    private long openedNanos;
+    private boolean replaced;
+    private boolean answered;
+    private long answeredNanos;
+
+    /** @param openedNanos when the first request was sent */
+    ClientReconnectPolicy(long openedNanos) {
+        this.openedNanos = openedNanos;
+    }
+
+    void onReply(long nowNanos) {
+        answered = true;
+        answeredNanos = nowNanos;
+    }
+
+    /** Returns whether to replace the connection after a request that was not answered in time. */
+    boolean onTimeout(long sentNanos, long nowNanos) {
+        boolean silent = answered ? answeredNanos - sentNanos < 0 : nowNanos - openedNanos >= FIRST_ANSWER_NANOS;
+        return silent && onError(sentNanos, nowNanos);
+    }
+
+    /** Returns whether to replace the connection after a request that failed with an error. */
+    boolean onError(long sentNanos, long nowNanos) {
+        if (replaced && sentNanos - openedNanos <= CLOSING_NANOS) {
+            return false;
+        }
+        replaced = true;
+        openedNanos = nowNanos;
+        answered = false;
+        return true;
+    }
+}

@@ -1,0 +1,112 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a joining node's election timer exactly when the node receives the configuration that admits it.
+ *
+ * <p>In Ratis 3.3.0, the first request that is not marked as initializing starts the timer, and lets the node vote.
+ * That can be too early, because a heartbeat can overtake the configuration. If the timer then expires, the node
+ * assumes that it was removed, and shuts down ({@code LeaderElection.Result.NOT_IN_CONF}). It can also be too late:
+ * the configuration may still be marked, and the leader may fail after it. In both cases, the others count on a node
+ * that does not vote.
+ *
+ * <p>If that leaves them without a majority, no leader ever sends the configuration. So a request for this node's vote
+ * lets it vote too, as Raft requires: the candidate has proved that it counts on this node. The node does not stand for
+ * election itself until it is admitted.
+ */
+final class JoiningNodePatch implements ServerInterceptor {
+    private final Supplier<RaftServer> server;
+
+    /** Set while this node votes without being in its own configuration. */
+    private volatile RaftServer.@Nullable Division voteOnlyDivision;
+
+    JoiningNodePatch(Supplier<RaftServer> server) {
+        this.server = server;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            @Override
+            @SuppressWarnings("unchecked") // the result has the type of the original
+            public void onMessage(Q message) {
+                if (message instanceof RequestVoteRequestProto request) {
+                    Divisions.of(server.get(), request.getServerRequest())
+                            .ifPresent(division -> startVoting(division, request.getServerRequest()));
+                }
+                super.onMessage(
+                        message instanceof AppendEntriesRequestProto request
+                                ? (Q) withInitializingFlag(request)
+                                : message);
+                resumeElectionsIfAdmitted();
+            }
+        };
+    }
+
+    private void startVoting(RaftServer.Division division, RaftRpcRequestProto request) {
+        // the request may be meant for an earlier peer at this address
+        if (!isStarting(division)
+                || !request.getReplyId().equals(division.getId().toByteString())) {
+            return;
+        }
+        // Ratis holds this lock when an append starts the node
+        synchronized (division) {
+            if (isStarting(division)) {
+                RatisInternals.pauseElections(division, true);
+                voteOnlyDivision = division;
+                RatisInternals.startAsFollower(division);
+                resumeElectionsIfAdmitted();
+            }
+        }
+    }
+
+    private void resumeElectionsIfAdmitted() {
+        RaftServer.Division division = voteOnlyDivision;
+        if (division != null && division.getRaftConf().getPeer(division.getId()) != null) {
+            RatisInternals.pauseElections(division, false);
+            voteOnlyDivision = null;
+        }
+    }
+
+    private static boolean isStarting(RaftServer.Division division) {
+        return division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
+    }
+
+    private AppendEntriesRequestProto withInitializingFlag(AppendEntriesRequestProto request) {
+        return Divisions.of(server.get(), request.getServerRequest())
+                .filter(JoiningNodePatch::isStarting)
+                .map(division -> request.toBuilder()
+                        .setInitializing(!isAdmitted(division, request))
+                        .build())
+                .orElse(request);
+    }
+
+    /** Whether this node is in its configuration once it has handled the request. */
+    private static boolean isAdmitted(RaftServer.Division division, AppendEntriesRequestProto request) {
+        RaftConfiguration configuration = request.getEntriesList().reversed().stream()
+                .filter(LogEntryProto::hasConfigurationEntry)
+                .findFirst()
+                .filter(_ -> !request.hasPreviousLog()
+                        || division.getRaftLog().contains(TermIndex.valueOf(request.getPreviousLog())))
+                .map(LogProtoUtils::toRaftConfiguration)
+                .orElseGet(division::getRaftConf);
+        return configuration.getPeer(division.getId()) != null;
+    }
+}

@@ -1,0 +1,80 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.util.FileUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the parts of snapshots whose transfer broke off. Ratis 3.3.0 receives each attempt in a directory of its own
+ * ({@code SnapshotManager.appendSnapshot}) and leaves it there, so a few failed attempts would fill the volume.
+ */
+record PartialSnapshotCleaner(Supplier<RaftServer> server) implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshotCleaner.class);
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private @Nullable InstallSnapshotRequestProto first;
+
+            @Override
+            public void onMessage(Q message) {
+                if (first == null && message instanceof InstallSnapshotRequestProto chunk) {
+                    first = chunk;
+                    // the connection of an earlier attempt may have died without a reset
+                    delete(chunk, _ -> true);
+                }
+                super.onMessage(message);
+            }
+
+            @Override
+            public void onCancel() {
+                super.onCancel();
+                onEnded();
+            }
+
+            @Override
+            public void onComplete() {
+                super.onComplete();
+                onEnded();
+            }
+
+            private void onEnded() {
+                if (first != null) {
+                    String attempt = first.getSnapshotChunk().getRequestId();
+                    delete(first, name -> name.endsWith(attempt));
+                }
+            }
+        };
+    }
+
+    private void delete(InstallSnapshotRequestProto chunk, Predicate<String> names) {
+        Divisions.of(server.get(), chunk.getServerRequest()).ifPresent(division -> {
+            // Ratis holds this lock while it writes a part, and while it installs the snapshot
+            synchronized (division) {
+                File[] attempts =
+                        division.getRaftStorage().getStorageDir().getTmpDir().listFiles((_, name) -> names.test(name));
+                for (File attempt : Objects.requireNonNullElse(attempts, new File[0])) {
+                    try {
+                        FileUtils.deleteFully(attempt);
+                    } catch (IOException e) {
+                        LOG.warn("{} can't be deleted: {}", attempt, e.toString());
+                    }
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,49 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits requests on the caller's thread. Ratis's server hands each to another thread and waits for that, which costs
+ * two thread switches and frees nobody.
+ */
+public record SameThreadRequests(RaftServer server) implements InvocationHandler {
+    /** The same server, except for that. */
+    static RaftServer of(RaftServer server) {
+        return (RaftServer) Proxy.newProxyInstance(
+                SameThreadRequests.class.getClassLoader(),
+                new Class<?>[] {RaftServer.class},
+                new SameThreadRequests(server));
+    }
+
+    public static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
+        try {
+            return ((RaftClientAsynchronousProtocol) server.getDivision(request.getRaftGroupId()))
+                    .submitClientRequestAsync(request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(new CompletionException(e));
+        }
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("submitClientRequestAsync")) {
+            return submit(server, (RaftClientRequest) arguments[0]);
+        }
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Finds connections to other nodes that must be replaced. After an outage, a connection stays silent for about as long
+ * again, because TCP retransmits at growing intervals. If the host is dead, TCP gives up only after a quarter of an
+ * hour. A new connection works at once, and resolves the address again.
+ *
+ * <p>Times are those of {@link System#nanoTime}.
+ */
+final class VoteReconnectPolicy {
+    private final long timeoutNanos;
+    private final Map<RaftPeerId, Long> sinceNanos = new ConcurrentHashMap<>();
+
+    VoteReconnectPolicy(Duration timeout) {
+        this.timeoutNanos = timeout.toNanos();
+    }
+
+    /**
+     * Call this before each request.
+     *
+     * @param factor see {@link ElectionTimeout}. Without it, a starved node would never finish a handshake
+     * @return whether the peer has been silent for so long that its connection must be replaced
+     */
+    boolean checkReconnect(RaftPeerId peer, int factor, long nowNanos) {
+        long since = sinceNanos.computeIfAbsent(peer, _ -> nowNanos);
+        return nowNanos - since >= factor * timeoutNanos && sinceNanos.replace(peer, since, nowNanos);
+    }
+
+    /** The peers that have not answered the last request. */
+    Set<RaftPeerId> silentPeers() {
+        return Set.copyOf(sinceNanos.keySet());
+    }
+
+    void onReply(RaftPeerId peer) {
+        sinceNanos.remove(peer);
+    }
+}

@@ -1,0 +1,36 @@
+package io.groupmembership.node.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ClientReconnectPolicyTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final ClientReconnectPolicy connection = new ClientReconnectPolicy(0);
+
+    @Test
+    void aConnectionThatFallsSilentIsReplacedAtOnceAndEachNewOneAfterFourSeconds() {
+        connection.onReply(10 * SECOND);
+
+        assertThat(LongStream.rangeClosed(12, 22).filter(now -> connection.onTimeout((now - 1) * SECOND, now * SECOND)))
+                .containsExactly(12L, 16L, 20L);
+    }
+
+    @Test
+    void aSlowConnectionStaysWhileItAnswers() {
+        for (long now = 1; now < 60; now++) {
+            connection.onReply(now * SECOND);
+
+            assertThat(connection.onTimeout((now - 1) * SECOND, now * SECOND)).isFalse();
+        }
+    }
+
+    @Test
+    void anErrorReplacesTheConnectionUnlessItComesFromTheOldOne() {
+        assertThat(connection.onError(0, 1)).isTrue();
+        assertThat(connection.onError(0, SECOND)).isFalse();
+        assertThat(connection.onError(SECOND, SECOND + 1)).isTrue();
+    }
+}

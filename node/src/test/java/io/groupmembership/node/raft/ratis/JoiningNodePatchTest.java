@@ -1,0 +1,279 @@
+package io.groupmembership.node.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.raft.LeaderRequests;
+import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.node.raft.RaftPeers;
+import io.groupmembership.node.raft.TestCluster;
+import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.groupmembership.testing.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The test plays a leader that has decided to admit a node, and then falls silent. */
+@Tag("slow")
+class JoiningNodePatchTest {
+    private static final long TERM = 1;
+
+    /** Twice the longest election timeout. */
+    private static final Duration SILENCE = Duration.ofMillis(1_200);
+
+    private static final RaftPeer LEADER = RaftPeer.newBuilder()
+            .setId("node-1." + UUID.randomUUID())
+            .setAddress("127.0.0.1:1")
+            .build();
+
+    private final List<String> ends = new CopyOnWriteArrayList<>();
+    private NodeIdentity identity;
+    private RaftNode joiner;
+    private RaftServer.Division division;
+    private RaftPeer self;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void catchUp(@TempDir Path data) throws Exception {
+        String clusterId = UUID.randomUUID().toString();
+        ClusterFile.Node node = new ClusterFile.Node(
+                "node-2",
+                "node-2." + UUID.randomUUID(),
+                "127.0.0.1",
+                1,
+                FreePorts.next(),
+                FreePorts.next(),
+                1,
+                1,
+                FreePorts.next());
+        identity = NodeIdentity.ofClusterFile(data, new ClusterFile(clusterId, "demo", List.of()), node);
+        // a node ends when it notices that this file is missing
+        Files.createFile(data.resolve(VolumeIdentity.FILE_NAME));
+        start();
+        assertThat(send(configuration(0, LEADER).setInitializing(true))).isEqualTo(AppendResult.SUCCESS);
+    }
+
+    private void start() {
+        joiner = new RaftNode(identity, TestCluster.settings(identity), Optional.empty(), (_, line) -> ends.add(line));
+        joiner.start();
+        division = joiner.division().orElseThrow();
+        self = RaftPeers.peer(identity.self());
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", identity.self().peerPort())
+                .usePlaintext()
+                .build();
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        joiner.stop(Duration.ofMillis(200));
+    }
+
+    @Test
+    void aHeartbeatThatOvertakesItsAdmissionDoesNotEndIt() throws Exception {
+        assertThat(send(after(0))).isEqualTo(AppendResult.SUCCESS);
+
+        assertWaitsForItsAdmission();
+    }
+
+    @Test
+    void anAdmissionBehindAGapDoesNotEndIt() throws Exception {
+        assertThat(send(configuration(2, LEADER, self))).isEqualTo(AppendResult.INCONSISTENCY);
+
+        assertWaitsForItsAdmission();
+    }
+
+    /** Ratis sends the configuration before it records that the node has caught up. */
+    @Test
+    void itTakesPartOnceItIsAdmittedAlthoughTheLeaderSaysThatItIsInitializing() throws Exception {
+        assertThat(send(configuration(1, LEADER, self).setInitializing(true))).isEqualTo(AppendResult.SUCCESS);
+
+        awaitCandidate();
+    }
+
+    /** The leader has appended the configuration with this node, and has lost its majority. */
+    @Test
+    void itVotesBeforeItsAdmissionHasArrivedButDoesNotStandItself() throws Exception {
+        assertThat(vote(self, true)).isTrue();
+        assertThat(vote(self, false)).isTrue();
+
+        Thread.sleep(SILENCE);
+        assertThat(ends).isEmpty();
+        assertThat(joiner.status().state().silentPeers()).isEmpty();
+
+        assertThat(send(configuration(1, LEADER, self).setLeaderTerm(TERM + 1))).isEqualTo(AppendResult.SUCCESS);
+        awaitRequestForAVote();
+    }
+
+    @Test
+    void itVotesAfterARestartInTheJointConfiguration() throws Exception {
+        RaftConfiguration joint =
+                ServerImplUtils.newRaftConfiguration(List.of(LEADER, self), List.of(), 1, List.of(LEADER), List.of());
+        assertThat(send(after(0).addEntries(LogProtoUtils.toLogEntryProto(joint, TERM, 1))))
+                .isEqualTo(AppendResult.SUCCESS);
+        stop();
+        start();
+
+        assertThat(vote(self, true)).isTrue();
+        awaitRequestForAVote();
+    }
+
+    @Test
+    void aRequestForTheVoteOfAnEarlierPeerAtItsAddressDoesNotStartIt() {
+        RaftPeer earlier =
+                RaftPeer.newBuilder().setId("node-2." + UUID.randomUUID()).build();
+
+        assertThatThrownBy(() -> vote(earlier, true)).hasMessageContaining("STARTING");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"deposed, 2, -1", "delayed, 1, 1"})
+    void aLatePartOfASnapshotDoesNotChangeItsConfiguration(String leader, long term, long committed) throws Exception {
+        assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
+        assertThat(send(after(1).setLeaderTerm(term).setLeaderCommit(committed)))
+                .isEqualTo(AppendResult.SUCCESS);
+        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
+
+        RaftServerProtocolServiceGrpc.newStub(channel)
+                .installSnapshot(completing(reply))
+                .onNext(InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(after(0).getServerRequest())
+                        .setLeaderTerm(TERM)
+                        .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                                .setTermIndex(TermIndexProto.newBuilder().setTerm(TERM)))
+                        .setLastRaftConfigurationLogEntryProto(
+                                configuration(0, LEADER).getEntries(0))
+                        .build());
+
+        assertThat(reply).succeedsWithin(TestCluster.TIMEOUT);
+        assertThat(division.getRaftConf().getCurrentPeers())
+                .as("after a part from a %s leader", leader)
+                .hasSize(2);
+    }
+
+    /** The same happens to a founder that has led for a moment, and has written the first entry only to its own log. */
+    @Test
+    void aHeartbeatDoesNotCommitTheFirstEntryOfADeposedLeader() throws Exception {
+        assertThat(send(after(-1).setLeaderTerm(TERM + 1).setLeaderCommit(3))).isEqualTo(AppendResult.SUCCESS);
+
+        AppendEntriesRequestProto.Builder replacement =
+                configuration(0, LEADER).setLeaderTerm(TERM + 1).setLeaderCommit(3);
+        replacement.getEntriesBuilder(0).setTerm(TERM + 1);
+        assertThat(send(replacement)).isEqualTo(AppendResult.SUCCESS);
+        assertThat(division.getRaftLog().getLastEntryTermIndex().getTerm()).isEqualTo(TERM + 1);
+        assertThat(division.getRaftLog().getLastCommittedIndex()).isZero();
+    }
+
+    private boolean vote(RaftPeer of, boolean preVote) {
+        return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(after(0).getServerRequest().toBuilder()
+                                .setReplyId(of.getId().toByteString()))
+                        .setCandidateTerm(TERM + 1)
+                        .setCandidateLastEntry(
+                                TermIndexProto.newBuilder().setTerm(TERM).setIndex(2))
+                        .setPreVote(preVote)
+                        .build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    /** The leader's address does not answer, so a node that has asked it lists it as silent. */
+    private void awaitRequestForAVote() {
+        await().atMost(TestCluster.TIMEOUT)
+                .until(() -> !joiner.status().state().silentPeers().isEmpty());
+        assertThat(ends).isEmpty();
+    }
+
+    private void assertWaitsForItsAdmission() throws Exception {
+        Thread.sleep(SILENCE);
+        assertThat(ends).isEmpty();
+
+        assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
+
+        awaitCandidate();
+    }
+
+    private void awaitCandidate() {
+        await("it stands for election without another request")
+                .atMost(TestCluster.TIMEOUT)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> division.getInfo().isCandidate());
+        assertThat(ends).isEmpty();
+    }
+
+    private AppendEntriesRequestProto.Builder configuration(long index, RaftPeer... peers) {
+        return after(index - 1)
+                .addEntries(LogProtoUtils.toLogEntryProto(
+                        ServerImplUtils.newRaftConfiguration(List.of(peers), List.of(), index, List.of(), List.of()),
+                        TERM,
+                        index));
+    }
+
+    private AppendEntriesRequestProto.Builder after(long index) {
+        return new LeaderRequests(LEADER.getId(), division)
+                .after(TERM, index)
+                .setLeaderTerm(TERM)
+                .setLeaderCommit(-1);
+    }
+
+    private AppendResult send(AppendEntriesRequestProto.Builder request) throws Exception {
+        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+        StreamObserver<AppendEntriesRequestProto> requests =
+                RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(completing(reply));
+        requests.onNext(request.build());
+        AppendResult result =
+                reply.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getResult();
+        requests.onCompleted();
+        return result;
+    }
+
+    private static <A> StreamObserver<A> completing(CompletableFuture<A> reply) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(A answer) {
+                reply.complete(answer);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                reply.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+}

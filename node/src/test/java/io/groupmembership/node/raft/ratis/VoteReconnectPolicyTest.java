@@ -1,0 +1,45 @@
+package io.groupmembership.node.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+
+class VoteReconnectPolicyTest {
+    private static final RaftPeerId NODE = RaftPeerId.valueOf("node-1");
+
+    private final VoteReconnectPolicy unanswered = new VoteReconnectPolicy(Duration.ofSeconds(1));
+
+    private int factor = 1;
+
+    private boolean requestAt(long millis) {
+        return unanswered.checkReconnect(NODE, factor, Duration.ofMillis(millis).toNanos());
+    }
+
+    @Test
+    void aPeerThatDoesNotAnswerIsReachedAnewEachSecond() {
+        assertThat(requestAt(0)).isFalse();
+        assertThat(requestAt(900)).isFalse();
+        assertThat(requestAt(1_100)).isTrue();
+        assertThat(requestAt(1_900)).isFalse();
+        assertThat(requestAt(2_100)).isTrue();
+    }
+
+    @Test
+    void aStarvedNodeGivesEachConnectionMoreTime() {
+        factor = 4;
+
+        assertThat(requestAt(0)).isFalse();
+        assertThat(requestAt(3_900)).isFalse();
+        assertThat(requestAt(4_100)).isTrue();
+    }
+
+    @Test
+    void aPeerThatAnswersKeepsItsConnection() {
+        assertThat(requestAt(0)).isFalse();
+        unanswered.onReply(NODE);
+        assertThat(requestAt(60_000)).isFalse();
+        assertThat(requestAt(60_500)).isFalse();
+    }
+}
