@@ -58,6 +58,7 @@ nav:
   - Operate:
       - docs/groups.md
       - docs/kubernetes-cluster.md
+      - docs/scaling.md
       - docs/operations.md
       - docs/recovery.md
       - docs/backup.md
@@ -68,6 +69,7 @@ nav:
       - docs/namespaces.md
       - docs/limits.md
       - docs/upgrades.md
+      - docs/older-releases.md
       - CHANGELOG.md
       - SECURITY.md
   - Reference:
@@ -91,6 +93,5 @@ nav:
       - docs/internals/bounds.md
       - docs/internals/ratis.md
       - docs/internals/testing.md
-      - docs/internals/measuring.md
       - docs/internals/demonstrations.md
       - CONTRIBUTING.md
