@@ -15,30 +15,30 @@ import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.command.Child;
-import io.groupmembership.sidecar.command.Launch;
+import io.groupmembership.sidecar.command.ChildProcesses;
+import io.groupmembership.sidecar.command.CommandSpec;
 import io.groupmembership.sidecar.command.Supervisor;
+import io.groupmembership.sidecar.heartbeat.DatagramHandler;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
-import io.groupmembership.sidecar.heartbeat.MemberAnswers;
 import io.groupmembership.sidecar.localapi.ForwardedProbes;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
-import io.groupmembership.sidecar.member.AddressChoice;
-import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.Heartbeats;
-import io.groupmembership.sidecar.member.LateGoodbyeCall;
-import io.groupmembership.sidecar.member.Membership;
-import io.groupmembership.sidecar.member.PodRecord;
+import io.groupmembership.sidecar.member.AddressSelector;
+import io.groupmembership.sidecar.member.ErrorLog;
+import io.groupmembership.sidecar.member.HeartbeatTarget;
+import io.groupmembership.sidecar.member.LeaseReleaseCall;
+import io.groupmembership.sidecar.member.LifecycleLoop;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.MemberPaths;
+import io.groupmembership.sidecar.member.PodPromiseStore;
 import io.groupmembership.sidecar.member.PromiseFile;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.Worker;
-import io.groupmembership.sidecar.rules.Check;
-import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.member.WorkerThread;
 import io.groupmembership.sidecar.rules.ExitCode;
-import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
-import io.groupmembership.sidecar.rules.Life;
-import io.groupmembership.sidecar.rules.Trial;
+import io.groupmembership.sidecar.rules.HealthCheckScheduler;
+import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
+import io.groupmembership.sidecar.rules.LifecycleAction;
+import io.groupmembership.sidecar.rules.MemberLifecycle;
+import io.groupmembership.sidecar.rules.RolloutTrial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -51,15 +51,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Creates the parts of a member's agent, according to its options. */
-record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, StatusBoard board) {
-    private static final Duration POLICY_LIMIT = Duration.ofSeconds(2);
-    private static final Duration TRIAL_FILE_EVERY = Duration.ofMillis(500);
+record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, LockedAgentState state) {
+    private static final Duration POLICY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TRIAL_POLL_INTERVAL = Duration.ofMillis(500);
 
     int joinOnce(PrintStream out) throws InterruptedException {
-        Errand.End end = live();
-        Optional<Life.Admission> admission = board.apply(agent -> agent.life().admission());
+        LifecycleAction.End end = runMembership();
+        Optional<MemberLifecycle.Admission> admission =
+                state.apply(agent -> agent.lifecycle().admission());
         if (admission.isEmpty()) {
-            errors.say(end.message());
+            errors.warn(end.message());
             return end.exitCode();
         }
         JoinResponse membership = admission.get().membership();
@@ -67,7 +68,7 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
                 + membership.view() + " monitor " + membership.monitor());
         out.flush();
         JoinResponse.Lease lease = membership.lease();
-        errors.say("no agent keeps running: if " + admission.get().addresses().heartbeatAddress() + " misses "
+        errors.warn("no agent keeps running: if " + admission.get().addresses().heartbeatAddress() + " misses "
                 + lease.misses() + " heartbeats in a row (" + lease.misses() * lease.intervalMillis() / 1000.0 + " s), "
                 + options.memberName()
                 + (options.keep()
@@ -77,33 +78,35 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
     }
 
     /** Why the command must not run, if that is known before the join. */
-    Optional<String> refusal() {
+    Optional<String> prepare() {
         boolean startsProcesses = options.hasCommand()
                 || options.check()
                         .filter(check -> check.target() instanceof CheckOptions.Target.Command)
                         .isPresent();
-        Optional<String> unable = startsProcesses ? Child.prepare() : Optional.empty();
+        Optional<String> unable = startsProcesses ? ChildProcesses.prepare() : Optional.empty();
         if (unable.isPresent()) {
             return unable;
         }
-        if (options.hasCommand() && options.hasDeadlines() && !Child.isAlwaysFound()) {
+        if (options.hasCommand() && options.hasDeadlines() && !ChildProcesses.tracksAllProcesses()) {
             return Optional.of((options.perShard().isPresent() ? "--per-shard" : "--while-leader")
                     + ": requires Linux with /proc, to find all processes of the command");
         }
-        if (board.apply(agent -> agent.application().dependsOnPolicy())) {
-            policy().ifPresent(policy -> board.tell(agent -> agent.application().policy(policy)));
+        if (state.apply(agent -> agent.application().dependsOnPolicy())) {
+            fetchPolicy()
+                    .ifPresent(
+                            policy -> state.update(agent -> agent.application().onPolicy(policy)));
         }
-        return board.apply(agent -> agent.application().refusal());
+        return state.apply(agent -> agent.application().refusal());
     }
 
     /** Empty if no node tells. The answer to the join has it too, but a join may replace a running member. */
-    private Optional<JoinResponse.Lease> policy() {
-        for (ServerUrl node : nodes.inTurn()) {
+    private Optional<JoinResponse.Lease> fetchPolicy() {
+        for (ServerUrl node : nodes.currentFirst()) {
             try (HttpCall call = nodes.call(node)) {
-                call.send(NodeRequest.get(path().policy()), POLICY_LIMIT, POLICY_LIMIT);
+                call.send(NodeRequest.get(path().policy()), POLICY_TIMEOUT, POLICY_TIMEOUT);
                 return call.status() == 200 ? Optional.of(ClusterJson.policy(call.body())) : Optional.empty();
             } catch (IOException e) {
-                nodes.failed(node);
+                nodes.onFailure(node);
             }
         }
         return Optional.empty();
@@ -112,71 +115,73 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
     /** Sets where the agent records its promises. Returns the supervisor, if it has one. */
     Optional<Supervisor> recordPromises(List<String> arguments) {
         if (options.isPod() && !options.hasCommand()) {
-            PodRecord record = new PodRecord(options.metadata().get(PodRun.POD_UID) + path().membership(0), errors);
-            Optional<Promised> predecessor = record.ofPredecessor();
-            board.tell(agent -> agent.goodbyes().begin(predecessor, record));
+            PodPromiseStore record =
+                    new PodPromiseStore(options.metadata().get(PodRun.POD_UID) + path().membership(0), errors);
+            Optional<PromiseRecord> predecessor = record.ofPredecessor();
+            state.update(agent -> agent.leaseRelease().begin(predecessor, record));
         }
-        if (!options.hasSupervisor() || !Child.isAlwaysFound()) {
+        if (!options.hasSupervisor() || !ChildProcesses.tracksAllProcesses()) {
             return Optional.empty();
         }
         try {
             Supervisor supervisor = Supervisor.start(arguments, PromiseFile.BYTES);
-            PromiseFile file = new PromiseFile(supervisor.record());
-            board.tell(agent -> agent.goodbyes().begin(Optional.empty(), promised -> {
+            PromiseFile file = new PromiseFile(supervisor.promiseFile());
+            state.update(agent -> agent.leaseRelease().begin(Optional.empty(), promise -> {
                 try {
-                    file.write(promised);
+                    file.write(promise);
                 } catch (IOException e) {
                     supervisor.dismiss();
                 }
             }));
             return Optional.of(supervisor);
         } catch (IOException e) {
-            errors.say("if the agent is killed, the next member waits for its lease: " + ErrorLines.describe(e));
+            errors.warn("if the agent is killed, the next member waits for its lease: " + ErrorLog.describe(e));
             return Optional.empty();
         }
     }
 
     /** What the supervisor runs after the agent has been killed, or has exited without a goodbye. */
-    int sayGoodbye(InputStream record, Worker.Step closeOutput) throws InterruptedException {
-        Promised promised;
+    int releaseLease(InputStream record, WorkerThread.Step closeOutput) throws InterruptedException {
+        PromiseRecord promise;
         try {
-            promised = PromiseFile.read(record).orElseThrow(() -> new IOException("it is not for people"));
+            promise = PromiseFile.read(record).orElseThrow(() -> new IOException("it is not for people"));
         } catch (IOException e) {
-            errors.say(Supervisor.GOODBYE + ": " + ErrorLines.describe(e));
+            errors.warn(Supervisor.RELEASE_OPTION + ": " + ErrorLog.describe(e));
             return ExitCode.REFUSED;
         }
-        LateGoodbyeCall call = new LateGoodbyeCall(nodes, path());
-        Optional<String> failure = call.sendAfter(promised, BootClock.system());
-        errors.say(failure.map(why -> why + ". Retrying in the background until the lease ends")
+        LeaseReleaseCall call = new LeaseReleaseCall(nodes, path());
+        Optional<String> failure = call.sendAfter(promise, BootClock.system());
+        errors.warn(failure.map(reason -> reason + ". Retrying in the background until the lease ends")
                 .orElse("the agent of " + options.memberName()
                         + " was killed, or could not leave. Its commands have ended, so the member is removed"));
         // a program that reads the agent's output must not have to wait for the nodes
         closeOutput.run();
-        return failure.isEmpty() || call.sendThroughOutage(promised, BootClock.system())
+        return failure.isEmpty() || call.sendThroughOutage(promise, BootClock.system())
                 ? ExitCode.LEFT
                 : ExitCode.REFUSED;
     }
 
-    Launch launch() {
-        Launch launch = new Launch(options.command(), environment(), options.stop());
-        if (options.hasDeadlines() && launch.leavesAContainer()) {
-            errors.say("warning: a container runs on if its client is killed, so two copies can run. End it with"
+    CommandSpec commandSpec() {
+        CommandSpec spec = new CommandSpec(options.command(), environment(), options.stop());
+        if (options.hasDeadlines() && spec.leavesAContainer()) {
+            errors.warn("warning: a container runs on if its client is killed, so two copies can run. End it with"
                     + " --stop-command, such as 'docker rm -f NAME'");
         }
-        return launch;
+        return spec;
     }
 
     /** Starts the check, if there is one, on a thread of its own, so that heartbeats never wait for it. */
-    Optional<Worker> checker() throws TlsException {
+    Optional<WorkerThread> startHealthCheck() throws TlsException {
         if (options.check().isEmpty()) {
             return Optional.empty();
         }
         CheckOptions check = options.check().get();
         Probe probe = Probe.of(check.target(), environment(), errors);
-        return Optional.of(new Worker("check", () -> {
-            Check due = board.await(agent -> Optional.of(agent.check()).filter(Check::isDue));
+        return Optional.of(new WorkerThread("check", () -> {
+            HealthCheckScheduler due =
+                    state.await(agent -> Optional.of(agent.healthCheck()).filter(HealthCheckScheduler::startIfDue));
             Optional<String> failure = probe.failure(check.timeout());
-            board.tell(_ -> due.checked(failure));
+            state.update(_ -> due.onResult(failure));
         }));
     }
 
@@ -191,42 +196,45 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
         return environment;
     }
 
-    Optional<LocalApi> localApi() throws IOException {
+    Optional<LocalApi> startLocalApi() throws IOException {
         if (options.listen().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(serving(
+        return Optional.of(startServer(
                 "--listen",
                 options.listen().get(),
-                at -> new LocalApi(at, board, path(), nodes, options.passesThrough())));
+                at -> new LocalApi(at, state, path(), nodes, options.passesThrough())));
     }
 
     /** Empty if it is not requested, or if heartbeats use the same port, which then serves both. */
-    Optional<ProbeApi> probeApi() throws IOException {
+    Optional<ProbeApi> startProbeApi() throws IOException {
         if (options.probeListen().isEmpty() || probesComeWithHeartbeats()) {
             return Optional.empty();
         }
-        return Optional.of(serving("--probe-listen", options.probeListen().get(), at -> new ProbeApi(at, board)));
+        return Optional.of(startServer("--probe-listen", options.probeListen().get(), at -> new ProbeApi(at, state)));
     }
 
-    Optional<ForwardedProbes> forwardedProbes() throws IOException {
+    Optional<ForwardedProbes> startForwardedProbes() throws IOException {
         Optional<HostPort> place = options.pod().forwardAt();
         return place.isEmpty()
                 ? Optional.empty()
-                : Optional.of(serving("GM_FORWARD_PORT", place.get(), at -> new ForwardedProbes(at, board, errors)));
+                : Optional.of(
+                        startServer("GM_FORWARD_PORT", place.get(), at -> new ForwardedProbes(at, state, errors)));
     }
 
     /** Follows the trial until it is passed. */
-    Optional<Worker> trialWatcher() {
+    Optional<WorkerThread> startTrialPoller() {
         return options.pod()
                 .trial()
-                .map(trial -> new Worker("trial", () -> {
+                .map(trial -> new WorkerThread("trial", () -> {
                     if (trial.isPassedElsewhere()) {
-                        board.tell(agent -> agent.trial().passedElsewhere());
+                        state.update(agent -> agent.trial().onPassedElsewhere());
                     }
-                    if (board.await(agent -> Optional.of(agent.trial()).filter(Trial::isPassed), TRIAL_FILE_EVERY)
+                    if (state.await(
+                                    agent -> Optional.of(agent.trial()).filter(RolloutTrial::pollPassed),
+                                    TRIAL_POLL_INTERVAL)
                             .isPresent()) {
-                        errors.say("this release has passed its trial");
+                        errors.warn("this release has passed its trial");
                         Thread.currentThread().interrupt();
                     }
                 }));
@@ -240,40 +248,41 @@ record AgentFactory(AgentOptions options, ErrorLines errors, NodeList nodes, Sta
                         .equals(options.probeListen());
     }
 
-    private interface Opening<T> {
+    private interface ServerFactory<T> {
         T at(InetSocketAddress address) throws IOException;
     }
 
     /** If this fails, the message names the option. */
-    private static <T> T serving(String option, HostPort place, Opening<T> opening) throws IOException {
+    private static <T> T startServer(String option, HostPort place, ServerFactory<T> factory) throws IOException {
         try {
-            return opening.at(new InetSocketAddress(InetAddress.getByName(place.host()), place.port()));
+            return factory.at(new InetSocketAddress(InetAddress.getByName(place.host()), place.port()));
         } catch (IOException e) {
-            throw new IOException(option + ": " + place + ": " + ErrorLines.describe(e), e);
+            throw new IOException(option + ": " + place + ": " + ErrorLog.describe(e), e);
         }
     }
 
-    Errand.End live() throws InterruptedException {
-        OwnAddresses addresses = new OwnAddresses(options, nodes);
+    LifecycleAction.End runMembership() throws InterruptedException {
+        MemberAddresses addresses = new MemberAddresses(options, nodes);
         if (!options.isLeased()) {
-            return live(
+            return runMembership(
                     addresses.ofApplication(),
                     new ApplicationHeartbeats(options.heartbeat(), addresses.ofApplicationHeartbeats()));
         }
-        MemberAnswers answers = new MemberAnswers(
-                MemberHash.of(options.namespace(), options.group(), options.memberId()), BootClock.system(), board);
-        HttpProbes probes = probesComeWithHeartbeats() ? head -> ProbeApi.answer(head, board) : HttpProbes.ELSEWHERE;
-        try (OwnAddresses.OfAgent place = addresses.new OfAgent(answers, probes, errors);
-                Worker _ = board.leaseTimer()) {
-            return live(place, answers);
+        DatagramHandler handler = new DatagramHandler(
+                MemberHash.of(options.namespace(), options.group(), options.memberId()), BootClock.system(), state);
+        HttpProbes probes = probesComeWithHeartbeats() ? head -> ProbeApi.answer(head, state) : HttpProbes.ELSEWHERE;
+        try (MemberAddresses.AgentSockets place = addresses.new AgentSockets(handler, probes, errors);
+                WorkerThread _ = state.startLeaseTimer()) {
+            return runMembership(place, handler);
         }
     }
 
-    private Errand.End live(AddressChoice place, Heartbeats heartbeats) throws InterruptedException {
-        return new Membership(nodes, path(), board, options.metadata(), place, heartbeats).live();
+    private LifecycleAction.End runMembership(AddressSelector place, HeartbeatTarget heartbeats)
+            throws InterruptedException {
+        return new LifecycleLoop(nodes, path(), state, options.metadata(), place, heartbeats).run();
     }
 
-    private GroupPath path() {
-        return new GroupPath(options.namespace(), options.group(), options.memberId());
+    private MemberPaths path() {
+        return new MemberPaths(options.namespace(), options.group(), options.memberId());
     }
 }

@@ -6,11 +6,11 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
-import io.groupmembership.sidecar.rules.OnFence;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.FenceAction;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,10 +52,10 @@ record AgentOptions(
         Optional<HostPort> listen,
         boolean passesThrough,
         Optional<HostPort> probeListen,
-        OnFence onFence,
+        FenceAction onFence,
         boolean waitsWhenReplaced,
         boolean keep,
-        Optional<WhileLeader.Options> whileLeader,
+        Optional<WhileLeaderController.Options> whileLeader,
         Optional<Duration> perShard,
         boolean movesFailing,
         int maxShards,
@@ -63,7 +63,7 @@ record AgentOptions(
         StopMethod stop,
         PodOptions pod,
         List<String> command)
-        implements Settings {
+        implements AgentSettings {
     /** The member's name for people: group/memberId, preceded by the namespace unless it is the default. */
     @Override
     public String memberName() {

@@ -11,12 +11,12 @@ import io.groupmembership.sidecar.command.Supervisor;
 import io.groupmembership.sidecar.localapi.ForwardedProbes;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
-import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.OutputLines;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.Worker;
-import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.member.AsyncLineWriter;
+import io.groupmembership.sidecar.member.ErrorLog;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.WorkerThread;
 import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.RuleFactory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -45,17 +45,18 @@ public final class Main {
      */
     static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err)
             throws InterruptedException {
-        OutputLines lines = new OutputLines(err);
+        AsyncLineWriter lines = new AsyncLineWriter(err);
         try {
             return run(arguments, environment, out, lines);
         } finally {
-            lines.awaitWritten(OutputLines.LIMIT);
+            lines.awaitWritten(AsyncLineWriter.FLUSH_TIMEOUT);
         }
     }
 
-    private static int run(List<String> arguments, Map<String, String> environment, PrintStream out, OutputLines lines)
+    private static int run(
+            List<String> arguments, Map<String, String> environment, PrintStream out, AsyncLineWriter lines)
             throws InterruptedException {
-        ErrorLines errors = new ErrorLines(lines::say);
+        ErrorLog errors = new ErrorLog(lines::print);
         int end = arguments.indexOf("--");
         List<String> own = arguments.subList(0, end < 0 ? arguments.size() : end);
         if (own.contains("--help") || own.contains("-h")) {
@@ -64,68 +65,69 @@ public final class Main {
             return ExitCode.LEFT;
         }
         for (String warning : Variables.unknown(environment.keySet(), Variables.OF_AGENTS)) {
-            errors.say(warning);
+            errors.warn(warning);
         }
-        boolean saysGoodbye = arguments.indexOf(Supervisor.GOODBYE) == 0;
+        boolean releasesLease = arguments.indexOf(Supervisor.RELEASE_OPTION) == 0;
         AgentOptions options;
         try {
             options = OptionsReader.read(
-                    arguments.subList(saysGoodbye ? 1 : 0, arguments.size()), environment, hostName(environment));
+                    arguments.subList(releasesLease ? 1 : 0, arguments.size()), environment, hostName(environment));
         } catch (UsageException e) {
-            errors.say(String.valueOf(e.getMessage()));
+            errors.warn(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
         NodeTransport transport;
         try {
             transport = NodeTransport.of(
-                            options.tls(), options.tokenFile(), e -> errors.sayAtTimes(ErrorLines.describe(e)))
+                            options.tls(), options.tokenFile(), e -> errors.warnThrottled(ErrorLog.describe(e)))
                     .withServerName(options.serverName());
         } catch (TlsException e) {
-            errors.say(ErrorLines.describe(e));
+            errors.warn(ErrorLog.describe(e));
             return ExitCode.USAGE;
         }
         NodeList nodes = new NodeList(options.servers(), transport, new Random());
-        AgentParts parts = new AgentParts(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
-        StatusBoard board = new StatusBoard(options, parts, lines::say, errors, BootClock.system());
-        AgentFactory member = new AgentFactory(options, errors, nodes, board);
-        if (saysGoodbye) {
-            return member.sayGoodbye(System.in, () -> {
-                lines.awaitWritten(OutputLines.LIMIT);
+        RuleFactory rules = new RuleFactory(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
+        LockedAgentState state = new LockedAgentState(options, rules, lines::print, errors, BootClock.system());
+        AgentFactory factory = new AgentFactory(options, errors, nodes, state);
+        if (releasesLease) {
+            return factory.releaseLease(System.in, () -> {
+                lines.awaitWritten(AsyncLineWriter.FLUSH_TIMEOUT);
                 System.err.close();
             });
         }
         if (options.joinsOnceOnly()) {
-            return member.joinOnce(out);
+            return factory.joinOnce(out);
         }
-        Optional<String> refusal = member.refusal();
+        Optional<String> refusal = factory.prepare();
         if (refusal.isPresent()) {
-            errors.say(refusal.get());
+            errors.warn(refusal.get());
             return ExitCode.USAGE;
         }
-        Signals.listen(signal -> board.tell(agent -> agent.commands().signalled(signal)));
+        Signals.listen(signal -> state.update(agent -> agent.commands().onSignal(signal)));
         Optional<LocalApi> localApi = Optional.empty();
         Optional<ProbeApi> probeApi = Optional.empty();
-        Optional<Worker> checker = Optional.empty();
+        Optional<WorkerThread> checker = Optional.empty();
         Optional<ForwardedProbes> forwarded = Optional.empty();
-        Optional<Worker> trial = member.trialWatcher();
+        Optional<WorkerThread> trial = factory.startTrialPoller();
         try {
-            checker = member.checker();
-            localApi = member.localApi();
-            probeApi = member.probeApi();
-            forwarded = member.forwardedProbes();
-            return new Agent(board, member.launch(), member.recordPromises(arguments), lines, errors).run(member::live);
+            checker = factory.startHealthCheck();
+            localApi = factory.startLocalApi();
+            probeApi = factory.startProbeApi();
+            forwarded = factory.startForwardedProbes();
+            return new CommandLoop(state, factory.commandSpec(), factory.recordPromises(arguments), lines, errors)
+                    .run(factory::runMembership);
         } catch (TlsException e) {
-            errors.say("--check-ca: " + ErrorLines.describe(e));
+            errors.warn("--check-ca: " + ErrorLog.describe(e));
             return ExitCode.USAGE;
         } catch (IOException e) {
-            errors.say(ErrorLines.describe(e));
+            errors.warn(ErrorLog.describe(e));
             return ExitCode.REFUSED;
         } finally {
-            checker.ifPresent(Worker::closeAndWait);
+            checker.ifPresent(WorkerThread::closeAndWait);
             localApi.ifPresent(LocalApi::close);
             probeApi.ifPresent(ProbeApi::close);
             forwarded.ifPresent(ForwardedProbes::close);
-            trial.ifPresent(Worker::close);
+            trial.ifPresent(WorkerThread::close);
         }
     }
 

@@ -9,8 +9,8 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions;
-import io.groupmembership.sidecar.rules.OnFence;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.FenceAction;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -201,14 +201,14 @@ final class OptionsReader {
                 isSet("--move-failing"),
                 maxShards(),
                 applicationCheck(mode.get()),
-                new SupervisionOptions(this)
+                new SupervisionOptionsReader(this)
                         .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
                 command.isEmpty() && isSet("--while-leader") ? PodOptions.read(environment) : PodOptions.NONE,
                 command);
     }
 
-    private Optional<WhileLeader.Options> whileLeader(HeartbeatMode mode) throws UsageException {
-        Optional<WhileLeader.Options> options = new SupervisionOptions(this).whileLeader();
+    private Optional<WhileLeaderController.Options> whileLeader(HeartbeatMode mode) throws UsageException {
+        Optional<WhileLeaderController.Options> options = new SupervisionOptionsReader(this).whileLeader();
         if (options.isEmpty()) {
             return options;
         }
@@ -221,7 +221,7 @@ final class OptionsReader {
     }
 
     private Optional<Duration> perShard(HeartbeatMode mode) throws UsageException {
-        Optional<Duration> stopTime = new SupervisionOptions(this).perShard();
+        Optional<Duration> stopTime = new SupervisionOptionsReader(this).perShard();
         if (stopTime.isPresent()) {
             if (command.isEmpty()) {
                 throw new UsageException("--per-shard: requires a command after --");
@@ -233,24 +233,24 @@ final class OptionsReader {
 
     private int maxShards() throws UsageException {
         String text = valueOr("--max-shards", Integer.toString(Limits.SHARDS));
-        int most = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
-        if (most < 1 || most > Limits.SHARDS) {
+        int max = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+        if (max < 1 || max > Limits.SHARDS) {
             throw new UsageException("--max-shards: must be a number from 1 to " + Limits.SHARDS);
         }
-        return most;
+        return max;
     }
 
     private void requireLease(String flag, HeartbeatMode mode) throws UsageException {
         if (mode != HeartbeatMode.UDP) {
             throw new UsageException(flag + ": requires --heartbeat udp, because others have no lease");
         }
-        if (onFence(mode) != OnFence.NOTIFY) {
+        if (onFence(mode) != FenceAction.NOTIFY) {
             throw new UsageException("--on-fence: has no effect with " + flag + ", which stops the command earlier");
         }
     }
 
     private Optional<CheckOptions> applicationCheck(HeartbeatMode mode) throws UsageException {
-        Optional<CheckOptions> options = new SupervisionOptions(this).check();
+        Optional<CheckOptions> options = new SupervisionOptionsReader(this).check();
         if (options.isPresent() && mode != HeartbeatMode.UDP) {
             throw new UsageException(
                     "--check: requires --heartbeat udp, because otherwise the nodes check the application");
@@ -285,16 +285,16 @@ final class OptionsReader {
         return keep;
     }
 
-    private OnFence onFence(HeartbeatMode mode) throws UsageException {
+    private FenceAction onFence(HeartbeatMode mode) throws UsageException {
         String word = valueOr("--on-fence", "notify");
-        Optional<OnFence> chosen = OnFence.ofWord(word);
+        Optional<FenceAction> chosen = FenceAction.ofWord(word);
         if (chosen.isEmpty()) {
             throw new UsageException("--on-fence: must be notify, signal or stop, not '" + printable(word) + "'");
         }
-        if (chosen.get() != OnFence.NOTIFY && command.isEmpty()) {
+        if (chosen.get() != FenceAction.NOTIFY && command.isEmpty()) {
             throw new UsageException("--on-fence: " + word + " requires a command after --");
         }
-        if (chosen.get() != OnFence.NOTIFY && mode != HeartbeatMode.UDP) {
+        if (chosen.get() != FenceAction.NOTIFY && mode != HeartbeatMode.UDP) {
             throw new UsageException("--on-fence: " + word + " requires --heartbeat udp, because others have no lease");
         }
         return chosen.get();

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.rules.AgentState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ class ArchitectureTest {
                 .areDeclaredInClassesThat()
                 .resideOutsideOfPackage("..rules")
                 .should()
-                .beDeclaredIn(StatusBoard.class)
+                .beDeclaredIn(LockedAgentState.class)
                 .check(AGENT);
     }
 }

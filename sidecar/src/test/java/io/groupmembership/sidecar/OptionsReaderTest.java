@@ -8,7 +8,7 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsFiles;
-import io.groupmembership.sidecar.rules.OnFence;
+import io.groupmembership.sidecar.rules.FenceAction;
 import io.groupmembership.sidecar.rules.StopMethod;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,7 +104,7 @@ class OptionsReaderTest {
                         java.util.Optional.of(new HostPort("127.0.0.1", 7117)),
                         false,
                         java.util.Optional.of(new HostPort("10.0.0.1", 7118)),
-                        OnFence.NOTIFY,
+                        FenceAction.NOTIFY,
                         true,
                         false,
                         java.util.Optional.empty(),
@@ -112,7 +112,7 @@ class OptionsReaderTest {
                         false,
                         Limits.SHARDS,
                         java.util.Optional.empty(),
-                        StopMethod.USUAL,
+                        StopMethod.DEFAULT,
                         PodOptions.NONE,
                         List.of("./server", "--group", "other")));
         assertThat(options.memberName()).isEqualTo("prod/g/a");
@@ -190,13 +190,13 @@ class OptionsReaderTest {
 
     @Test
     void theFenceOfACommandIsChosen() throws UsageException {
-        assertThat(read(Map.of(), "--group", "g").onFence()).isEqualTo(OnFence.NOTIFY);
+        assertThat(read(Map.of(), "--group", "g").onFence()).isEqualTo(FenceAction.NOTIFY);
         assertThat(read(Map.of(), "--group", "g", "--on-fence", "signal", "--", "x")
                         .onFence())
-                .isEqualTo(OnFence.SIGNAL);
+                .isEqualTo(FenceAction.SIGNAL);
         assertThat(read(Map.of("GM_ON_FENCE", "stop"), "--group", "g", "--", "x")
                         .onFence())
-                .isEqualTo(OnFence.STOP);
+                .isEqualTo(FenceAction.STOP);
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Needs("cc")
 class StopTest extends AgentProcesses {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String IDLE = "echo up; while :; do sleep 0.05 & wait; done 2>/dev/null";
 
     private Process leader(String script, String... options) throws IOException {
@@ -56,7 +56,7 @@ class StopTest extends AgentProcesses {
     }
 
     private void awaitGivenUp() {
-        await().atMost(LIMIT).until(this::hasGivenUp);
+        await().atMost(TIMEOUT).until(this::hasGivenUp);
     }
 
     @Test
@@ -112,7 +112,7 @@ class StopTest extends AgentProcesses {
         Path told = directory.resolve("told");
         leaderThatEndsWhenTold(told);
 
-        await().during(Duration.ofSeconds(4)).atMost(LIMIT).until(() -> !hasGivenUp());
+        await().during(Duration.ofSeconds(4)).atMost(TIMEOUT).until(() -> !hasGivenUp());
         Files.createFile(told);
 
         awaitGivenUp();
@@ -178,7 +178,7 @@ class StopTest extends AgentProcesses {
 
         end(agent, victim);
 
-        await().atMost(LIMIT).until(() -> Files.exists(demoted));
+        await().atMost(TIMEOUT).until(() -> Files.exists(demoted));
     }
 
     @Test
@@ -189,7 +189,7 @@ class StopTest extends AgentProcesses {
 
         view(10, true);
 
-        await().atMost(LIMIT).until(() -> Files.exists(demoted));
+        await().atMost(TIMEOUT).until(() -> Files.exists(demoted));
     }
 
     /** The script takes away the first message of a check's launcher, as if the agent had not sent it yet. */
@@ -240,7 +240,7 @@ class StopTest extends AgentProcesses {
             signal(agent, name);
         }
         // the JVM handles each signal on a new thread, which must not be so late that the command has started
-        await().during(Duration.ofSeconds(1)).atMost(LIMIT).until(agent::isAlive);
+        await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(agent::isAlive);
         view(9, false);
         awaitOut("up\n");
 
@@ -279,7 +279,7 @@ class StopTest extends AgentProcesses {
         view(9, false);
 
         // a thread of the agent may have ended meanwhile
-        await().atMost(LIMIT).until(() -> !agent.isAlive() || said().contains("started"));
+        await().atMost(TIMEOUT).until(() -> !agent.isAlive() || said().contains("started"));
         if (!said().contains("started")) {
             assertThat(agent.exitValue()).isEqualTo(127);
             assertThat(outText()).doesNotContain("up\n");
@@ -321,7 +321,7 @@ class StopTest extends AgentProcesses {
         prefix = List.of("env", "JAVA_TOOL_OPTIONS=-Dos.name=Other");
         Process agent = member("--", "sh", "-c", "sleep 60 | (echo up; cat)");
         awaitOut("up\n");
-        await().atMost(LIMIT).until(() -> agent.children().count() == 2);
+        await().atMost(TIMEOUT).until(() -> agent.children().count() == 2);
         List<ProcessHandle> command = agent.descendants()
                 .filter(process -> !process.info().commandLine().orElse("").contains("gm-guard"))
                 .toList();

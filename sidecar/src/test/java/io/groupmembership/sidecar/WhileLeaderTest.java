@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Needs("cc")
 class WhileLeaderTest extends AgentProcesses {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String GIVE_UP = "{\"lead\":false,\"token\":17}";
 
     /** Leaves a process that ignores SIGTERM, has its own session, no parent and no environment. */
@@ -71,20 +71,20 @@ class WhileLeaderTest extends AgentProcesses {
     }
 
     private void awaitProcesses(int count) {
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> commandProcesses().size() == count);
     }
 
     private void awaitAmendment(String body) {
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> node.amendments().stream().map(Seen::body).anyMatch(body::equals));
     }
 
     private static int status(int port, String method, String path) throws IOException {
         try (HttpCall call = new HttpCall(new HostPort("127.0.0.1", port))) {
-            call.send(new NodeRequest(method, path, List.of(), null), LIMIT, LIMIT);
+            call.send(new NodeRequest(method, path, List.of(), null), TIMEOUT, TIMEOUT);
             return call.status();
         }
     }
@@ -160,7 +160,7 @@ class WhileLeaderTest extends AgentProcesses {
         monitor.grant(15_000);
 
         await().during(Duration.ofSeconds(7))
-                .atMost(LIMIT)
+                .atMost(TIMEOUT)
                 .until(() -> commandProcesses().size() == 1);
         assertThat(errors()).contains("the command has 3625ms to stop instead of 30s");
     }

@@ -13,15 +13,15 @@ import io.groupmembership.protocol.heartbeat.MemberHash;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
-import io.groupmembership.sidecar.heartbeat.MemberAnswers;
-import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.Membership;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.rules.Addresses;
-import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.heartbeat.DatagramHandler;
+import io.groupmembership.sidecar.member.LifecycleLoop;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.MemberPaths;
+import io.groupmembership.sidecar.rules.AgentLog;
 import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.AnnouncedAddresses;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Remarks;
+import io.groupmembership.sidecar.rules.RuleFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ final class BenchAgent implements MemberPool.Member {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** What all agents of a test share. */
-    static final class SharedContext implements Remarks {
+    static final class SharedContext implements AgentLog {
         final LongAdder fenced = new LongAdder();
         final LongAdder removed = new LongAdder();
         volatile String lastWarning = "";
@@ -69,13 +69,13 @@ final class BenchAgent implements MemberPool.Member {
         }
 
         @Override
-        public void say(String text) {
+        public void warn(String text) {
             lastWarning = text;
         }
 
         @Override
-        public void sayAtTimes(String text) {
-            say(text);
+        public void warnThrottled(String text) {
+            warn(text);
         }
 
         /** Each agent has its own, because agents don't share TLS sessions. */
@@ -94,7 +94,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     private final SharedContext context;
-    private final StatusBoard board;
+    private final LockedAgentState board;
     private final long memberHash;
     private final Thread thread;
 
@@ -102,21 +102,22 @@ final class BenchAgent implements MemberPool.Member {
     BenchAgent(SharedContext context, BenchGroup group, String memberId) {
         this.context = context;
         NodeList nodes = context.nodes.apply(memberId);
-        board = new StatusBoard(
+        board = new LockedAgentState(
                 new BenchAgentSettings(group.name(), memberId, nodes.size()),
-                new AgentParts(Machine.UNKNOWN, context.random),
+                new RuleFactory(Machine.UNKNOWN, context.random),
                 context::onStateLine,
                 context,
                 BootClock.system());
         memberHash = MemberHash.of(BenchGroup.NAMESPACE, group.name(), memberId);
-        MemberAnswers answers = new MemberAnswers(memberHash, BootClock.system(), board);
+        DatagramHandler answers = new DatagramHandler(memberHash, BootClock.system(), board);
         context.heartbeats.add(memberHash, answers);
-        Addresses addresses = new Addresses("127.0.0.1:9", HeartbeatMode.UDP.word(), group.heartbeatAddress(), false);
-        GroupPath path = new GroupPath(BenchGroup.NAMESPACE, group.name(), memberId);
-        Membership membership = new Membership(nodes, path, board, Map.of(), _ -> addresses, answers);
+        AnnouncedAddresses addresses =
+                new AnnouncedAddresses("127.0.0.1:9", HeartbeatMode.UDP.word(), group.heartbeatAddress(), false);
+        MemberPaths path = new MemberPaths(BenchGroup.NAMESPACE, group.name(), memberId);
+        LifecycleLoop membership = new LifecycleLoop(nodes, path, board, Map.of(), _ -> addresses, answers);
         thread = Thread.ofVirtual().start(() -> {
             try {
-                context.say(membership.live().message());
+                context.warn(membership.run().message());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -130,7 +131,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     private static boolean isServed(AgentState agent) {
-        return agent.leaseEnd().isPresent() && agent.life().isInformed();
+        return agent.leaseEnd().isPresent() && agent.lifecycle().isInformed();
     }
 
     boolean lacksLeaseOrStream() {
@@ -142,7 +143,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     void awaitLead() throws InterruptedException {
-        await("lead", agent -> agent.now().leads());
+        await("lead", agent -> agent.snapshot().leads());
     }
 
     private void await(String what, Predicate<AgentState> condition) throws InterruptedException {
@@ -156,7 +157,7 @@ final class BenchAgent implements MemberPool.Member {
 
     @Override
     public boolean lacksStream() {
-        return !board.apply(agent -> agent.life().isInformed());
+        return !board.apply(agent -> agent.lifecycle().isInformed());
     }
 
     @Override
@@ -165,7 +166,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     void leave(Duration timeout) throws InterruptedException {
-        board.tell(agent -> agent.life().stop(timeout));
+        board.update(agent -> agent.lifecycle().stop(timeout));
         boolean _ = thread.join(TIMEOUT);
         context.heartbeats.remove(memberHash);
     }

@@ -1,16 +1,16 @@
 package io.groupmembership.bench;
 
 import io.groupmembership.protocol.HeartbeatMode;
-import io.groupmembership.sidecar.rules.Health;
-import io.groupmembership.sidecar.rules.OnFence;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.AgentSettings;
+import io.groupmembership.sidecar.rules.FenceAction;
+import io.groupmembership.sidecar.rules.HealthTracker;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.time.Duration;
 import java.util.Optional;
 
 /** The options of {@code gm join GROUP --id ID}. */
-record BenchAgentSettings(String group, String memberId, int nodeCount) implements Settings {
+record BenchAgentSettings(String group, String memberId, int nodeCount) implements AgentSettings {
     @Override
     public String memberName() {
         return memberId;
@@ -42,12 +42,12 @@ record BenchAgentSettings(String group, String memberId, int nodeCount) implemen
     }
 
     @Override
-    public OnFence onFence() {
-        return OnFence.NOTIFY;
+    public FenceAction onFence() {
+        return FenceAction.NOTIFY;
     }
 
     @Override
-    public Optional<WhileLeader.Options> whileLeader() {
+    public Optional<WhileLeaderController.Options> whileLeader() {
         return Optional.empty();
     }
 
@@ -63,11 +63,11 @@ record BenchAgentSettings(String group, String memberId, int nodeCount) implemen
 
     @Override
     public StopMethod stop() {
-        return StopMethod.USUAL;
+        return StopMethod.DEFAULT;
     }
 
     @Override
-    public Optional<Health.Timing> check() {
+    public Optional<HealthTracker.Timing> check() {
         return Optional.empty();
     }
 }

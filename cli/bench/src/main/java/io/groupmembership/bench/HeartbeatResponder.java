@@ -7,7 +7,7 @@ import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramSeal;
 import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
-import io.groupmembership.sidecar.heartbeat.MemberAnswers;
+import io.groupmembership.sidecar.heartbeat.DatagramHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +39,7 @@ final class HeartbeatResponder implements AutoCloseable {
     private final MemberKeys keys = new MemberKeys();
 
     /** By the hash of the member's name. */
-    private final Map<Long, MemberAnswers> agents = new ConcurrentHashMap<>();
+    private final Map<Long, DatagramHandler> agents = new ConcurrentHashMap<>();
 
     /** As in the agent, a first ping that has overtaken the answer to the join waits for it. */
     private final Map<Long, Runnable> earlyPings = new ConcurrentHashMap<>();
@@ -78,7 +78,7 @@ final class HeartbeatResponder implements AutoCloseable {
         return keys;
     }
 
-    void add(long memberHash, MemberAnswers agent) {
+    void add(long memberHash, DatagramHandler agent) {
         agents.put(memberHash, agent);
         agent.onAdoption(
                 () -> Optional.ofNullable(earlyPings.remove(memberHash)).ifPresent(Runnable::run));
@@ -89,7 +89,7 @@ final class HeartbeatResponder implements AutoCloseable {
         earlyPings.remove(memberHash);
     }
 
-    private void deliver(MemberAnswers agent, Datagram received, SocketAddress node) {
+    private void deliver(DatagramHandler agent, Datagram received, SocketAddress node) {
         if (agent.isEarly(received)) {
             Datagram kept = new Datagram();
             kept.toReceive().put(received.toSend());
@@ -119,7 +119,7 @@ final class HeartbeatResponder implements AutoCloseable {
                     selector.select(_ -> {});
                     continue;
                 }
-                MemberAnswers agent = received.isWellFormed() ? agents.get(received.memberHash()) : null;
+                DatagramHandler agent = received.isWellFormed() ? agents.get(received.memberHash()) : null;
                 if (agent != null) {
                     deliver(agent, received, node);
                     continue;

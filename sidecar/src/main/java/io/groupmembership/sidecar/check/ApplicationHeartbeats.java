@@ -3,9 +3,9 @@ package io.groupmembership.sidecar.check;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.sidecar.cluster.NodeTransport;
-import io.groupmembership.sidecar.heartbeat.HeartbeatPlace;
-import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.Heartbeats;
+import io.groupmembership.sidecar.heartbeat.HeartbeatEndpoint;
+import io.groupmembership.sidecar.member.ErrorLog;
+import io.groupmembership.sidecar.member.HeartbeatTarget;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** For a member whose application answers heartbeats itself. The agent asks it as a node would. */
-public final class ApplicationHeartbeats implements Heartbeats {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+public final class ApplicationHeartbeats implements HeartbeatTarget {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final HostPort place;
     private final Probe probe;
@@ -33,12 +33,12 @@ public final class ApplicationHeartbeats implements Heartbeats {
     }
 
     @Override
-    public Optional<String> whySilent() {
+    public Optional<String> probe() {
         try {
-            probe.run(LIMIT);
+            probe.run(TIMEOUT);
             return Optional.empty();
         } catch (IOException e) {
-            return isBeyondReach() ? Optional.empty() : Optional.of(place + ": " + ErrorLines.describe(e));
+            return isBeyondReach() ? Optional.empty() : Optional.of(place + ": " + ErrorLog.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
@@ -48,8 +48,8 @@ public final class ApplicationHeartbeats implements Heartbeats {
     /** Behind NAT, the nodes may reach an address that the agent can't. */
     private boolean isBeyondReach() {
         try {
-            if (HeartbeatPlace.areElsewhere(List.of(place))) {
-                Probe.tcp(place).run(LIMIT);
+            if (HeartbeatEndpoint.areRemote(List.of(place))) {
+                Probe.tcp(place).run(TIMEOUT);
             }
             return false;
         } catch (ConnectException refused) {

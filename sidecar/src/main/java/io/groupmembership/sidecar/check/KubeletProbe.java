@@ -35,14 +35,14 @@ public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warning
     }
 
     @Override
-    public void run(Duration limit) throws IOException, InterruptedException {
+    public void run(Duration timeout) throws IOException, InterruptedException {
         URI first = URI.create(target.url());
         URI url = first;
         if (url.getScheme().equals("tcp")) {
-            Probe.tcp(place(url)).run(limit);
+            Probe.tcp(place(url)).run(timeout);
             return;
         }
-        long endNanos = System.nanoTime() + limit.toNanos();
+        long endNanos = System.nanoTime() + timeout.toNanos();
         List<String> headers = headers();
         for (int sent = 0; sent < MAX_REQUESTS; sent++) {
             Optional<URI> location =
@@ -66,9 +66,10 @@ public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warning
 
     private List<String> headers() {
         List<String> headers = new ArrayList<>(target.headers());
-        for (String usual : List.of("User-Agent: kube-probe/1.0", "Accept: */*")) {
-            if (headers.stream().noneMatch(line -> isNamed(line, usual.substring(0, usual.indexOf(':'))))) {
-                headers.add(usual);
+        for (String defaultHeader : List.of("User-Agent: kube-probe/1.0", "Accept: */*")) {
+            if (headers.stream()
+                    .noneMatch(line -> isNamed(line, defaultHeader.substring(0, defaultHeader.indexOf(':'))))) {
+                headers.add(defaultHeader);
             }
         }
         // an empty value leaves these out
@@ -82,14 +83,14 @@ public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warning
     }
 
     /** Returns where the response redirects to. */
-    private Optional<URI> get(URI url, List<String> headers, Duration limit) throws IOException {
+    private Optional<URI> get(URI url, List<String> headers, Duration timeout) throws IOException {
         HostPort place = place(url);
         String path = (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                 + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
         try (HttpCall call = HttpCall.through(
                 place.host(), place, url.getScheme().equals("https") ? Tls.TRANSPORT : NodeTransport.PLAIN)) {
             call.acceptLargeHeaders();
-            call.send(new NodeRequest("GET", path, headers, null), limit, limit);
+            call.send(new NodeRequest("GET", path, headers, null), timeout, timeout);
             byte[] _ = call.body().readNBytes(BODY_BYTES);
             if (call.status() >= 400) {
                 throw new IOException("HTTP status " + call.status());
@@ -120,7 +121,7 @@ public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warning
     }
 
     private static HostPort place(URI url) {
-        int usual = url.getScheme().equals("https") ? 443 : 80;
-        return new HostPort(url.getHost().replaceAll("[\\[\\]]", ""), url.getPort() < 0 ? usual : url.getPort());
+        int defaultPort = url.getScheme().equals("https") ? 443 : 80;
+        return new HostPort(url.getHost().replaceAll("[\\[\\]]", ""), url.getPort() < 0 ? defaultPort : url.getPort());
     }
 }

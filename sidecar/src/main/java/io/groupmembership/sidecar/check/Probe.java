@@ -7,8 +7,8 @@ import io.groupmembership.sidecar.check.CheckOptions.Target;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.NodeTransport;
-import io.groupmembership.sidecar.command.Child;
-import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.command.ChildProcesses;
+import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.rules.ExitCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,26 +22,26 @@ import java.util.function.IntPredicate;
 @FunctionalInterface
 public interface Probe {
     /** @throws IOException if the application fails, with the reason */
-    void run(Duration limit) throws IOException, InterruptedException;
+    void run(Duration timeout) throws IOException, InterruptedException;
 
     /** Why the application fails; empty if it passes. */
-    default Optional<String> failure(Duration limit) throws InterruptedException {
+    default Optional<String> failure(Duration timeout) throws InterruptedException {
         try {
-            run(limit);
+            run(timeout);
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
-            return Optional.of(ErrorLines.describe(e));
+            return Optional.of(ErrorLog.describe(e));
         }
     }
 
     /** @param environment for a command, in addition to that of the agent */
-    static Probe of(Target target, Map<String, String> environment, ErrorLines errors) throws TlsException {
+    static Probe of(Target target, Map<String, String> environment, ErrorLog errors) throws TlsException {
         return switch (target) {
             case Target.Tcp tcp -> tcp(tcp.place());
-            case Target.Command command -> limit -> command(command.script(), environment, limit);
+            case Target.Command command -> timeout -> command(command.script(), environment, timeout);
             case Target.Http http -> {
                 NodeTransport transport = http.tls()
-                        ? NodeTransport.toApplication(http.ca(), e -> errors.sayAtTimes(ErrorLines.describe(e)))
+                        ? NodeTransport.toApplication(http.ca(), e -> errors.warnThrottled(ErrorLog.describe(e)))
                         : NodeTransport.PLAIN;
                 // a redirect does not show that the application behind it works
                 yield http(http, transport, status -> status < 300);
@@ -50,9 +50,9 @@ public interface Probe {
     }
 
     static Probe tcp(HostPort place) {
-        return limit -> {
+        return timeout -> {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(place.host(), place.port()), (int) limit.toMillis());
+                socket.connect(new InetSocketAddress(place.host(), place.port()), (int) timeout.toMillis());
             }
         };
     }
@@ -63,9 +63,9 @@ public interface Probe {
         NodeRequest get = NodeRequest.get(target.path()).with("User-Agent", "gm-join");
         NodeRequest request =
                 target.hostName().map(name -> get.with("Host", name)).orElse(get);
-        return limit -> {
+        return timeout -> {
             try (HttpCall call = HttpCall.through(place.host(), named, transport)) {
-                call.send(request, limit, limit);
+                call.send(request, timeout, timeout);
                 if (!passes.test(call.status())) {
                     throw new IOException("HTTP status " + call.status());
                 }
@@ -83,11 +83,12 @@ public interface Probe {
         }
     }
 
-    private static void command(String script, Map<String, String> environment, Duration limit)
+    private static void command(String script, Map<String, String> environment, Duration timeout)
             throws IOException, InterruptedException {
-        int exitCode = Child.runScript("exec </dev/null >/dev/null 2>&1\n" + script, environment, limit, Duration.ZERO)
+        int exitCode = ChildProcesses.runScript(
+                        "exec </dev/null >/dev/null 2>&1\n" + script, environment, timeout, Duration.ZERO)
                 .orElseThrow(() -> new IOException(
-                        "the check's command has not ended within " + Durations.text(limit.toMillis())));
+                        "the check's command has not ended within " + Durations.text(timeout.toMillis())));
         if (exitCode != 0) {
             throw new IOException("the check's command exited with " + exitCode
                     + (exitCode == ExitCode.CANNOT_START

@@ -57,7 +57,13 @@ public final class GroupEventJson {
             ClusterJson.expect(json.currentToken() == JsonToken.END_OBJECT && view >= 0);
         }
         return new GroupEvent(
-                full, view, leader, listed, leftReason, own == null ? null : own.lead(), own != null && own.ofRun);
+                full,
+                view,
+                leader,
+                listed,
+                leftReason,
+                own == null ? null : own.toMemberEntry(),
+                own != null && own.boundToRun);
     }
 
     /** One element of members, joined, left or amended. */
@@ -68,13 +74,13 @@ public final class GroupEventJson {
             boolean drained,
             boolean ready,
             long leadOrder,
-            boolean ofRun) {
+            boolean boundToRun) {
         boolean is(String id, long own) {
             return id.equals(memberId) && incarnation == own;
         }
 
-        GroupEvent.Lead lead() {
-            return new GroupEvent.Lead(drained, ready, leadOrder < 0 ? incarnation : leadOrder);
+        GroupEvent.MemberEntry toMemberEntry() {
+            return new GroupEvent.MemberEntry(drained, ready, leadOrder < 0 ? incarnation : leadOrder);
         }
 
         static Entry read(JsonParser json) throws IOException {
@@ -84,7 +90,7 @@ public final class GroupEventJson {
             boolean drained = false;
             boolean ready = true;
             long leadOrder = -1;
-            boolean ofRun = false;
+            boolean boundToRun = false;
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 JsonToken value = json.nextToken();
@@ -95,11 +101,11 @@ public final class GroupEventJson {
                     case "drained" -> drained = value == JsonToken.VALUE_TRUE;
                     case "ready" -> ready = value != JsonToken.VALUE_FALSE;
                     case "leadOrder" -> leadOrder = ClusterJson.number(json);
-                    case "metadata" -> ofRun = value == JsonToken.START_OBJECT && hasRun(json);
+                    case "metadata" -> boundToRun = value == JsonToken.START_OBJECT && hasRun(json);
                     default -> json.skipChildren();
                 }
             }
-            return new Entry(memberId, incarnation, reason, drained, ready, leadOrder, ofRun);
+            return new Entry(memberId, incarnation, reason, drained, ready, leadOrder, boundToRun);
         }
 
         private static boolean hasRun(JsonParser json) throws IOException {

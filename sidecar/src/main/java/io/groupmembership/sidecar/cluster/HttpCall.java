@@ -52,13 +52,13 @@ public final class HttpCall implements Closeable {
     private final ServerUrl node;
     private final NodeTransport transport;
     private final Lookup lookup;
-    private final UnaryOperator<NodeRequest> prover;
-    private LimitedSocket socket = new LimitedSocket();
+    private final UnaryOperator<NodeRequest> signer;
+    private DeadlineSocket socket = new DeadlineSocket();
     private boolean closed;
-    private Optional<SpareConnection> spare = Optional.empty();
+    private Optional<KeepAliveConnection> keepAlive = Optional.empty();
 
     /** Present if the connection can serve another request once the body has been read. */
-    private Optional<SpareConnection.Open> reusable = Optional.empty();
+    private Optional<KeepAliveConnection.Open> reusable = Optional.empty();
 
     private volatile boolean wasConnected;
     private boolean wasResent;
@@ -89,16 +89,16 @@ public final class HttpCall implements Closeable {
         this(node, transport, lookup, UnaryOperator.identity());
     }
 
-    HttpCall(ServerUrl node, NodeTransport transport, Lookup lookup, UnaryOperator<NodeRequest> prover) {
-        this.prover = prover;
+    HttpCall(ServerUrl node, NodeTransport transport, Lookup lookup, UnaryOperator<NodeRequest> signer) {
+        this.signer = signer;
         this.node = node;
         this.transport = transport;
         this.lookup = lookup;
     }
 
     /** Only for a request that may arrive twice: it is sent again if the server has closed the spare connection. */
-    HttpCall reusing(SpareConnection connection) {
-        spare = Optional.of(connection);
+    HttpCall reusing(KeepAliveConnection connection) {
+        keepAlive = Optional.of(connection);
         return this;
     }
 
@@ -121,30 +121,30 @@ public final class HttpCall implements Closeable {
         return wasResent;
     }
 
-    private synchronized LimitedSocket current() {
+    private synchronized DeadlineSocket current() {
         return socket;
     }
 
     /**
      * Connects, sends the request, and reads the response's head.
      *
-     * @param connectLimit for connecting to one address of the node; all of them are tried
-     * @param limit for everything up to the last byte of the body; see {@link #limitEachRead}
+     * @param connectTimeout for connecting to one address of the node; all of them are tried
+     * @param timeout for everything up to the last byte of the body; see {@link #setReadTimeout}
      */
-    public void send(NodeRequest request, Duration connectLimit, Duration limit) throws IOException {
-        send(request, new byte[0], connectLimit, limit);
+    public void send(NodeRequest request, Duration connectTimeout, Duration timeout) throws IOException {
+        send(request, new byte[0], connectTimeout, timeout);
     }
 
     /**
      * The same with a body of any kind, which the request's headers must describe. Writing a large one may block, and
      * only {@link #close} ends that.
      */
-    public void send(NodeRequest request, byte[] value, Duration connectLimit, Duration limit) throws IOException {
-        long endNanos = System.nanoTime() + limit.toNanos();
-        byte[] bytes = requestBytes(prover.apply(request));
-        Optional<SpareConnection.Open> kept = spare.flatMap(one -> one.take(node));
+    public void send(NodeRequest request, byte[] value, Duration connectTimeout, Duration timeout) throws IOException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        byte[] bytes = requestBytes(signer.apply(request));
+        Optional<KeepAliveConnection.Open> kept = keepAlive.flatMap(one -> one.take(node));
         if (kept.isPresent()) {
-            use(kept.get().socket()).limitUntil(endNanos);
+            use(kept.get().socket()).setDeadline(endNanos);
             wasConnected = true;
             try {
                 exchange(kept.get(), bytes, value);
@@ -156,13 +156,16 @@ public final class HttpCall implements Closeable {
                 wasResent = true;
             }
         }
-        LimitedSocket connection = connect(connectLimit, endNanos);
+        DeadlineSocket connection = connect(connectTimeout, endNanos);
         wasConnected = true;
         connection.setTcpNoDelay(true);
-        exchange(new SpareConnection.Open(node, connection, transport.secured(connection, node.place())), bytes, value);
+        exchange(
+                new KeepAliveConnection.Open(node, connection, transport.secured(connection, node.place())),
+                bytes,
+                value);
     }
 
-    private void exchange(SpareConnection.Open connection, byte[] bytes, byte[] value) throws IOException {
+    private void exchange(KeepAliveConnection.Open connection, byte[] bytes, byte[] value) throws IOException {
         Socket secured = connection.secured();
         // a request is smaller than the socket's send buffer, so writing it does not block
         secured.getOutputStream().write(bytes);
@@ -179,20 +182,20 @@ public final class HttpCall implements Closeable {
         // after a refusal, a load balancer should choose a node again, unless the request has only come too early
         boolean staysOpen = (status < 300 || status == 425) && !"close".equalsIgnoreCase(headers.get("connection"));
         synchronized (this) {
-            reusable = spare.filter(_ -> staysOpen).map(_ -> connection);
+            reusable = keepAlive.filter(_ -> staysOpen).map(_ -> connection);
         }
     }
 
     /** Tries all addresses, because a node may listen on only some of them. The order is random, to share the load. */
-    private LimitedSocket connect(Duration connectLimit, long endNanos) throws IOException {
+    private DeadlineSocket connect(Duration connectTimeout, long endNanos) throws IOException {
         List<InetAddress> addresses =
                 Arrays.asList(lookup.addressesOf(node.place().host()));
         Collections.shuffle(addresses, ThreadLocalRandom.current());
         IOException failure = new UnknownHostException(node.place().host());
         for (InetAddress address : addresses) {
-            LimitedSocket next = use(new LimitedSocket());
-            next.limitUntil(endNanos);
-            int connectMillis = (int) Math.min(connectLimit.toMillis(), Math.max(1, next.remainingMillis()));
+            DeadlineSocket next = use(new DeadlineSocket());
+            next.setDeadline(endNanos);
+            int connectMillis = (int) Math.min(connectTimeout.toMillis(), Math.max(1, next.remainingMillis()));
             try {
                 next.connect(new InetSocketAddress(address, node.place().port()), connectMillis);
                 return next;
@@ -204,7 +207,7 @@ public final class HttpCall implements Closeable {
     }
 
     /** Replaces the socket, because one that failed to connect can't be used again. */
-    private synchronized LimitedSocket use(LimitedSocket next) throws IOException {
+    private synchronized DeadlineSocket use(DeadlineSocket next) throws IOException {
         if (closed) {
             next.close();
             throw new SocketException("closed");
@@ -224,7 +227,7 @@ public final class HttpCall implements Closeable {
         if (request.headers().stream().noneMatch(header -> header.startsWith("Host: "))) {
             head.append("Host: ").append(node.place()).append("\r\n");
         }
-        if (spare.isEmpty()) {
+        if (keepAlive.isEmpty()) {
             head.append("Connection: close\r\n");
         }
         transport.authorization().ifPresent(header -> head.append(header).append("\r\n"));
@@ -274,7 +277,7 @@ public final class HttpCall implements Closeable {
 
     private InputStream bodyOf(InputStream in) throws IOException {
         if (status == 204 || status == 304) {
-            return new FixedBody(in, 0);
+            return new FixedLengthBody(in, 0);
         }
         String encoding = headers.get("transfer-encoding");
         if (encoding != null) {
@@ -284,7 +287,7 @@ public final class HttpCall implements Closeable {
             return new ChunkedBody(in);
         }
         String length = headers.get("content-length");
-        return length == null ? in : new FixedBody(in, parseLength(length));
+        return length == null ? in : new FixedLengthBody(in, parseLength(length));
     }
 
     private static long parseLength(String text) throws IOException {
@@ -320,13 +323,13 @@ public final class HttpCall implements Closeable {
     }
 
     /** Replaces the limit of {@link #send} for the body, by {@link System#nanoTime}. */
-    public void limitUntil(long endNanos) {
-        current().limitUntil(endNanos);
+    public void setDeadline(long endNanos) {
+        current().setDeadline(endNanos);
     }
 
     /** From now on, limits each read instead of the whole exchange. For streams that send something regularly. */
-    public void limitEachRead(Duration limit) {
-        current().limitEachRead(limit);
+    public void setReadTimeout(Duration timeout) {
+        current().setReadTimeout(timeout);
     }
 
     public int status() {
@@ -374,13 +377,13 @@ public final class HttpCall implements Closeable {
     /**
      * Reads server-sent events until the stream ends, or until the listener returns false.
      *
-     * @param heard is called whenever anything arrives
+     * @param onProgress is called whenever anything arrives
      */
     public <T> void readEvents(
-            Duration silenceLimit, Runnable heard, EventStream.DataReader<T> reader, Predicate<T> listener)
+            Duration silenceTimeout, Runnable onProgress, EventStream.DataReader<T> reader, Predicate<T> listener)
             throws IOException {
-        limitEachRead(silenceLimit);
-        EventStream events = new EventStream(body(), heard);
+        setReadTimeout(silenceTimeout);
+        EventStream events = new EventStream(body(), onProgress);
         for (var event = events.next(reader); event.isPresent(); event = events.next(reader)) {
             T data = event.get().data();
             if (data != null && !listener.test(data)) {
@@ -396,8 +399,8 @@ public final class HttpCall implements Closeable {
             return;
         }
         closed = true;
-        if (reusable.isPresent() && body instanceof FixedBody fixed && fixed.isRead()) {
-            spare.orElseThrow().keep(reusable.get());
+        if (reusable.isPresent() && body instanceof FixedLengthBody fixed && fixed.isRead()) {
+            keepAlive.orElseThrow().keep(reusable.get());
         } else {
             socket.close();
         }

@@ -19,10 +19,10 @@ public final class NodeList {
     private final List<ServerUrl> nodes;
     private final NodeTransport transport;
     private final RandomGenerator random;
-    private final SpareConnection spare = new SpareConnection();
+    private final KeepAliveConnection keepAlive = new KeepAliveConnection();
     private int current;
     private volatile Supplier<Optional<HelloHint>> hint = Optional::empty;
-    private volatile UnaryOperator<NodeRequest> prover = UnaryOperator.identity();
+    private volatile UnaryOperator<NodeRequest> signer = UnaryOperator.identity();
 
     /** For nodes that use plain text. */
     public NodeList(List<HostPort> nodes, RandomGenerator random) {
@@ -39,17 +39,17 @@ public final class NodeList {
 
     /** Creates a call to a node. */
     public HttpCall call(ServerUrl node) {
-        return new HttpCall(node, transport, InetAddress::getAllByName, prover);
+        return new HttpCall(node, transport, InetAddress::getAllByName, signer);
     }
 
     /** Creates a call that shares a connection with those before and after it. Its request may arrive twice. */
-    public HttpCall repeatableCall(ServerUrl node) {
-        return new HttpCall(node, hint.get().map(transport::with).orElse(transport), InetAddress::getAllByName, prover)
-                .reusing(spare);
+    public HttpCall idempotentCall(ServerUrl node) {
+        return new HttpCall(node, hint.get().map(transport::with).orElse(transport), InetAddress::getAllByName, signer)
+                .reusing(keepAlive);
     }
 
-    /** Sets what tells a busy node whether a {@link #repeatableCall} can wait. */
-    public void hintWith(Supplier<Optional<HelloHint>> newHint) {
+    /** Sets what tells a busy node whether a {@link #idempotentCall} can wait. */
+    public void setHint(Supplier<Optional<HelloHint>> newHint) {
         hint = newHint;
     }
 
@@ -59,12 +59,12 @@ public final class NodeList {
 
     /** Closes the connection that waits for the next call. */
     public void disconnect() {
-        spare.close();
+        keepAlive.close();
     }
 
     /** Sets what adds the member's proof to the requests of later calls. */
-    public void proveWith(UnaryOperator<NodeRequest> newProver) {
-        prover = newProver;
+    public void setSigner(UnaryOperator<NodeRequest> newSigner) {
+        signer = newSigner;
     }
 
     public int size() {
@@ -76,7 +76,7 @@ public final class NodeList {
     }
 
     /** Switches to another node, unless another thread has already done so. */
-    public synchronized void failed(ServerUrl node) {
+    public synchronized void onFailure(ServerUrl node) {
         // behind a load balancer, it may lead to the same node
         disconnect();
         if (nodes.size() > 1 && nodes.get(current).equals(node)) {
@@ -85,7 +85,7 @@ public final class NodeList {
     }
 
     /** All nodes, the current one first. */
-    public synchronized List<ServerUrl> inTurn() {
+    public synchronized List<ServerUrl> currentFirst() {
         ServerUrl[] turn = new ServerUrl[nodes.size()];
         for (int i = 0; i < turn.length; i++) {
             turn[i] = nodes.get((current + i) % turn.length);

@@ -97,7 +97,7 @@ public final class NodeTransport {
     public static NodeTransport unverified() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new AnyCertificate()}, null);
+            context.init(null, new TrustManager[] {new TrustAllManager()}, null);
             return new NodeTransport(Optional.of(context), Optional.empty(), Optional.empty(), false);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has TLS", e);

@@ -7,7 +7,7 @@ import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.rules.OwnShards;
+import io.groupmembership.sidecar.rules.MemberShards;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class ShardJson {
         return entries;
     }
 
-    public static String report(OwnShards.Report report) {
+    public static String report(MemberShards.Report report) {
         return ClusterJson.object(json -> {
             json.writeNumberField("capacity", report.capacity());
             write(json, "released", report.released());

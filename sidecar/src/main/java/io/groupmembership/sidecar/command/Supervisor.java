@@ -14,77 +14,80 @@ import java.util.NoSuchElementException;
 /** The process that says goodbye if the agent is killed. {@code launcher/supervisor.c} explains when. */
 public final class Supervisor {
     /** The first argument of the agent's program for that. An older release refuses it, and so starts no command. */
-    public static final String GOODBYE = "--goodbye";
+    public static final String RELEASE_OPTION = "--goodbye";
 
     private static final int LOCK_SH = 1;
 
-    private final int record;
+    private final int promiseFd;
     private final long pid;
     private boolean dismissed;
 
-    private Supervisor(int record, long pid) {
-        this.record = record;
+    private Supervisor(int promiseFd, long pid) {
+        this.promiseFd = promiseFd;
         this.pid = pid;
     }
 
     /**
-     * Call {@link Child#prepare} first.
+     * Call {@link ChildProcesses#prepare} first.
      *
      * @param arguments of the agent
      * @param recordBytes the room for the agent's promises
      */
     public static Supervisor start(List<String> arguments, int recordBytes) throws IOException {
-        byte[] command = goodbyeCommand(arguments);
-        int record;
+        byte[] command = releaseCommand(arguments);
+        int promiseFd;
         try (Arena arena = Arena.ofConfined()) {
-            record = Libc.call("memfd_create", arena.allocateFrom("gm-promises").address(), 0);
+            promiseFd =
+                    Libc.call("memfd_create", arena.allocateFrom("gm-promises").address(), 0);
         } catch (NoSuchElementException e) {
             throw new IOException("the C library is too old", e);
         }
-        if (record < 0 || Libc.call("flock", record, LOCK_SH) != 0) {
+        if (promiseFd < 0 || Libc.call("flock", promiseFd, LOCK_SH) != 0) {
             throw new IOException("can't create a file in memory");
         }
-        try (OutputStream out = new FileOutputStream(path(record))) {
+        try (OutputStream out = new FileOutputStream(path(promiseFd))) {
             out.write(new byte[recordBytes]);
             out.write(command);
         }
         return new Supervisor(
-                record, Launchers.spawn(List.of("--supervise", Integer.toString(record)), Environment.unchanged()));
+                promiseFd,
+                LauncherProcesses.spawn(
+                        List.of("--supervise", Integer.toString(promiseFd)), CommandEnvironment.unchanged()));
     }
 
     /** The agent's own command line, so that it finds the nodes in the same way. */
-    private static byte[] goodbyeCommand(List<String> arguments) throws IOException {
+    private static byte[] releaseCommand(List<String> arguments) throws IOException {
         List<String> line;
         try (InputStream in = new FileInputStream("/proc/self/cmdline")) {
-            line = new ArrayList<>(List.of(new String(in.readAllBytes(), Environment.ENCODING).split("\0", -1)));
+            line = new ArrayList<>(List.of(new String(in.readAllBytes(), CommandEnvironment.ENCODING).split("\0", -1)));
         }
         int first = line.size() - 1 - arguments.size();
         if (first < 1 || !line.subList(first, line.size() - 1).equals(arguments)) {
             throw new IOException("the agent's arguments are not on its command line");
         }
-        line.add(first, GOODBYE);
+        line.add(first, RELEASE_OPTION);
         line.set(0, System.getProperty("java.home") + "/bin/java");
-        return String.join("\0", line).getBytes(Environment.ENCODING);
+        return String.join("\0", line).getBytes(CommandEnvironment.ENCODING);
     }
 
     private static File path(int descriptor) {
         return new File("/proc/self/fd/" + descriptor);
     }
 
-    public File record() {
-        return path(record);
+    public File promiseFile() {
+        return path(promiseFd);
     }
 
     /** The same launch, whose runs this supervisor waits for. */
-    public Launch watching(Launch launch) {
-        return new Launch(launch.command(), launch.environment(), launch.stop(), record);
+    public CommandSpec supervised(CommandSpec spec) {
+        return new CommandSpec(spec.command(), spec.environment(), spec.stop(), promiseFd);
     }
 
     /** The agent exits in order, and has said whatever there was to say. */
     public synchronized void dismiss() {
         if (!dismissed) {
             dismissed = true;
-            Launchers.collect(pid);
+            LauncherProcesses.reap(pid);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 /** Counts received datagrams by what happened to them. Thread-safe. */
 public final class HeartbeatCounts {
     /** What happened to a datagram. */
-    public enum Fate {
+    public enum DatagramResult {
         /** Answered: a ping or a probe. */
         ANSWERED,
         /** A confirmation that was accepted. */
@@ -14,7 +14,7 @@ public final class HeartbeatCounts {
         /** Invalid length, version or type. */
         MALFORMED,
         /** For another member or incarnation, or of a type that only members send. */
-        STRANGE,
+        MISADDRESSED,
         /** Sealed with a key that this member does not have. */
         UNKNOWN_KEY,
         /** The seal is not authentic. */
@@ -23,13 +23,13 @@ public final class HeartbeatCounts {
         STALE
     }
 
-    private final Map<Fate, Long> counts = new EnumMap<>(Fate.class);
+    private final Map<DatagramResult, Long> counts = new EnumMap<>(DatagramResult.class);
 
-    synchronized void add(Fate fate) {
-        counts.merge(fate, 1L, Long::sum);
+    synchronized void add(DatagramResult result) {
+        counts.merge(result, 1L, Long::sum);
     }
 
-    public synchronized long of(Fate fate) {
-        return counts.getOrDefault(fate, 0L);
+    public synchronized long of(DatagramResult result) {
+        return counts.getOrDefault(result, 0L);
     }
 }

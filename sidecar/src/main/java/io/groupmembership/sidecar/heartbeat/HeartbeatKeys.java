@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /** The keys of one incarnation: the latest one, and the previous one, which nodes may still use. */
 final class HeartbeatKeys {
     private @Nullable HeartbeatKey latest;
-    private @Nullable HeartbeatKey before;
+    private @Nullable HeartbeatKey previous;
 
     void add(HeartbeatKey key) {
         if (latest == null || latest.id() != key.id()) {
-            before = latest;
+            previous = latest;
         }
         latest = key;
     }
@@ -19,11 +19,11 @@ final class HeartbeatKeys {
         if (latest != null && latest.id() == id) {
             return latest;
         }
-        return before != null && before.id() == id ? before : null;
+        return previous != null && previous.id() == id ? previous : null;
     }
 
     void clear() {
         latest = null;
-        before = null;
+        previous = null;
     }
 }

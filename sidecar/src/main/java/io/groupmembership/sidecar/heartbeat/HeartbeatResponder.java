@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.heartbeat;
 
 import io.groupmembership.protocol.heartbeat.Datagram;
-import io.groupmembership.sidecar.heartbeat.MemberAnswers.ReturnPath;
+import io.groupmembership.sidecar.heartbeat.DatagramHandler.ReturnPath;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -18,27 +18,27 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the nodes' datagrams to {@link MemberAnswers} and sends its answers, on one thread. Uses UDP and, at the same
+ * Passes the nodes' datagrams to {@link DatagramHandler} and sends its answers, on one thread. Uses UDP and, at the same
  * address, TCP. If another program uses the TCP port, and no requests need to be served there, uses only UDP.
  */
 public final class HeartbeatResponder implements Closeable {
-    private static final long PAUSE_AFTER_FAILURE_NANOS = 100_000_000;
+    private static final long RETRY_DELAY_NANOS = 100_000_000;
     private static final int DATAGRAMS_PER_PASS = 64;
     private static final int MAX_PORTS_TRIED = 16;
 
-    private final MemberAnswers answers;
+    private final DatagramHandler handler;
     private final Selector selector;
     private final Datagram in = new Datagram();
     private final Datagram out = new Datagram();
     private final Datagram earlyPing = new Datagram();
     private @Nullable SocketAddress earlySender;
     private DatagramChannel channel;
-    private @Nullable TcpPort tcp;
+    private @Nullable TcpHeartbeatListener tcp;
     private @Nullable IOException tcpProblem;
 
     /** Answers heartbeats, but no requests. */
-    public HeartbeatResponder(InetSocketAddress address, MemberAnswers answers) throws IOException {
-        this(address, answers, HttpProbes.ELSEWHERE);
+    public HeartbeatResponder(InetSocketAddress address, DatagramHandler handler) throws IOException {
+        this(address, handler, HttpProbes.ELSEWHERE);
     }
 
     /**
@@ -47,8 +47,9 @@ public final class HeartbeatResponder implements Closeable {
      * @param address port 0 for any port that is free for both
      * @param probes handles requests over TCP; unless it is {@link HttpProbes#ELSEWHERE}, the TCP port must be free
      */
-    public HeartbeatResponder(InetSocketAddress address, MemberAnswers answers, HttpProbes probes) throws IOException {
-        this.answers = answers;
+    public HeartbeatResponder(InetSocketAddress address, DatagramHandler handler, HttpProbes probes)
+            throws IOException {
+        this.handler = handler;
         this.selector = Selector.open();
         this.channel = DatagramChannel.open();
         try {
@@ -59,7 +60,7 @@ public final class HeartbeatResponder implements Closeable {
             close();
             throw e;
         }
-        answers.onAdoption(selector::wakeup);
+        handler.onAdoption(selector::wakeup);
         Thread.ofPlatform().name("heartbeat").daemon().stackSize(256 * 1024).start(this::run);
     }
 
@@ -67,7 +68,7 @@ public final class HeartbeatResponder implements Closeable {
         for (int left = MAX_PORTS_TRIED; ; left--) {
             channel.bind(address);
             try {
-                tcp = new TcpPort(selector, address(), answers, probes);
+                tcp = new TcpHeartbeatListener(selector, address(), handler, probes);
                 return;
             } catch (BindException e) {
                 if (address.getPort() == 0 && left > 0) {
@@ -97,7 +98,7 @@ public final class HeartbeatResponder implements Closeable {
             listen();
         } finally {
             if (tcp != null) {
-                tcp.endAll();
+                tcp.disconnectAll();
             }
         }
     }
@@ -105,18 +106,18 @@ public final class HeartbeatResponder implements Closeable {
     private void listen() {
         while (channel.isOpen()) {
             try {
-                selector.select(this::ready, waitMillis());
+                selector.select(this::onReady, waitMillis());
                 receiveSome();
                 answerEarlyPing();
-                repeat();
+                resendAcks();
                 if (tcp != null) {
-                    tcp.lookAround();
+                    tcp.expireAndAccept();
                 }
             } catch (ClosedSelectorException e) {
                 return;
             } catch (IOException | RuntimeException e) {
                 // for example no route, or too many open files; the monitor repeats its ping
-                LockSupport.parkNanos(PAUSE_AFTER_FAILURE_NANOS);
+                LockSupport.parkNanos(RETRY_DELAY_NANOS);
             }
         }
     }
@@ -124,7 +125,7 @@ public final class HeartbeatResponder implements Closeable {
     /** 0 means no time limit. */
     private long waitMillis() {
         long tcpMillis = tcp == null ? 0 : tcp.waitMillis();
-        long nanos = answers.nanosToRepeat();
+        long nanos = handler.nanosUntilResend();
         if (nanos == Long.MAX_VALUE) {
             return tcpMillis;
         }
@@ -133,19 +134,19 @@ public final class HeartbeatResponder implements Closeable {
     }
 
     /** Repeats unconfirmed acks, each over the same path as its ping. */
-    private void repeat() throws IOException {
-        for (ReturnPath path = answers.repeat(out); path != null; path = answers.repeat(out)) {
+    private void resendAcks() throws IOException {
+        for (ReturnPath path = handler.nextResend(out); path != null; path = handler.nextResend(out)) {
             switch (path) {
                 case ReturnPath.Udp(SocketAddress sender) -> channel.send(out.toSend(), sender);
-                case ReturnPath.Tcp(Caller caller) ->
-                    Objects.requireNonNull(tcp).repeat(caller, out);
+                case ReturnPath.Tcp(InboundConnection connection) ->
+                    Objects.requireNonNull(tcp).resend(connection, out);
             }
         }
     }
 
-    private void ready(SelectionKey key) {
+    private void onReady(SelectionKey key) {
         if (tcp != null) {
-            tcp.ready(key);
+            tcp.onReady(key);
         }
     }
 
@@ -156,7 +157,7 @@ public final class HeartbeatResponder implements Closeable {
             if (from == null) {
                 return;
             }
-            if (answers.isEarly(in)) {
+            if (handler.isEarly(in)) {
                 earlyPing.toReceive().put(in.toSend());
                 earlySender = from;
             }
@@ -170,14 +171,14 @@ public final class HeartbeatResponder implements Closeable {
      */
     private void answerEarlyPing() throws IOException {
         SocketAddress from = earlySender;
-        if (from != null && !answers.isEarly(earlyPing)) {
+        if (from != null && !handler.isEarly(earlyPing)) {
             earlySender = null;
             answer(earlyPing, from);
         }
     }
 
     private void answer(Datagram received, SocketAddress from) throws IOException {
-        if (answers.receiveByUdp(received, out, from)) {
+        if (handler.receiveByUdp(received, out, from)) {
             channel.send(out.toSend(), from);
         }
     }

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.sidecar.check.KubeletProbe;
-import io.groupmembership.sidecar.member.ErrorLines;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.member.ErrorLog;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.WorkerThread;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.PodProbes;
@@ -31,55 +31,55 @@ public final class ForwardedProbes implements Closeable {
     private static final Pattern RESULT =
             Pattern.compile("([0-9]{1,18})\\.(STARTUP|LIVENESS|READINESS|PRESTOP)&([0-9]{1,3})");
     private static final int MAX_CONNECTIONS = 32;
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
     private static final int TIMED_OUT = 124;
 
-    private final StatusBoard board;
-    private final ErrorLines errors;
+    private final LockedAgentState state;
+    private final ErrorLog errors;
     private final List<HttpListener> listeners = new ArrayList<>();
-    private final Worker eager;
+    private final WorkerThread eager;
 
-    public ForwardedProbes(InetSocketAddress address, StatusBoard board, ErrorLines errors) throws IOException {
-        this.board = board;
+    public ForwardedProbes(InetSocketAddress address, LockedAgentState state, ErrorLog errors) throws IOException {
+        this.state = state;
         this.errors = errors;
         InetSocketAddress own = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), address.getPort());
         listeners.add(new HttpListener(
-                address, MAX_CONNECTIONS, ANSWER_LIMIT, (request, answer) -> serve(request, answer, false)));
+                address, MAX_CONNECTIONS, RESPONSE_TIMEOUT, (request, response) -> serve(request, response, false)));
         listeners.add(new HttpListener(
-                own, MAX_CONNECTIONS, ANSWER_LIMIT, (request, answer) -> serve(request, answer, true)));
-        eager = new Worker(
-                "probes", () -> attempt(board.await(agent -> agent.probes().due())));
+                own, MAX_CONNECTIONS, RESPONSE_TIMEOUT, (request, response) -> serve(request, response, true)));
+        eager = new WorkerThread(
+                "probes", () -> attempt(state.await(agent -> agent.probes().nextAttempt())));
     }
 
-    private void serve(HttpListener.Request request, HttpAnswer answer, boolean isLauncher) throws IOException {
+    private void serve(HttpListener.Request request, ResponseWriter response, boolean isLauncher) throws IOException {
         Matcher path = PATH.matcher(request.path());
         Optional<PodProbes.Step> step = Optional.empty();
-        boolean isTrusted = isLauncher && !request.ofPage();
+        boolean isTrusted = isLauncher && !request.isFromWebPage();
         if (path.matches() && request.method().equals("GET")) {
-            step = board.apply(agent -> asked(agent, path.group(1), path.group(2), isTrusted));
+            step = state.apply(agent -> onRequest(agent, path.group(1), path.group(2), isTrusted));
         } else if (path.matches() && isTrusted) {
-            step = reported(path.group(1), request.query())
+            step = onCommandResult(path.group(1), request.query())
                     .map(verdict -> path.group(2).equals("start") ? new PodProbes.Pending() : verdict);
         }
         if (step.isEmpty()) {
-            answer.refuse(404, "not-found", "the pod declares no such probe");
+            response.refuse(404, "not-found", "the pod declares no such probe");
             return;
         }
         switch (step.get()) {
-            case PodProbes.Pending _ -> answer.send(425, "text/plain", "ask again\n");
-            case PodProbes.Verdict verdict -> send(verdict, request, answer);
+            case PodProbes.Pending _ -> response.send(425, "text/plain", "ask again\n");
+            case PodProbes.Verdict verdict -> send(verdict, request, response);
             case PodProbes.Attempt(DeclaredProbe probe, long token)
             when probe.target().isEmpty() ->
-                answer.send(
+                response.send(
                         202,
                         "text/plain",
                         "run " + token + "." + probe.kind()
                                 + (probe.kind() == DeclaredProbe.Kind.STARTUP ? " 1 " : " 0 ")
                                 + probe.timeout().toSeconds() + "\n");
             case PodProbes.Attempt attempt -> {
-                answer.endWithin(attempt.probe().timeout().plus(ANSWER_LIMIT));
+                response.setTimeout(attempt.probe().timeout().plus(RESPONSE_TIMEOUT));
                 try {
-                    send(attempt(attempt), request, answer);
+                    send(attempt(attempt), request, response);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }
@@ -87,22 +87,23 @@ public final class ForwardedProbes implements Closeable {
         }
     }
 
-    private static Optional<PodProbes.Step> asked(AgentState agent, String container, String what, boolean isTrusted) {
+    private static Optional<PodProbes.Step> onRequest(
+            AgentState agent, String container, String what, boolean isTrusted) {
         return switch (what) {
-            case "start" -> Optional.of(container).filter(_ -> isTrusted).map(agent.probes()::dueCommand);
+            case "start" -> Optional.of(container).filter(_ -> isTrusted).map(agent.probes()::nextCommand);
             case "prestop" ->
-                agent.hooks().find(container).filter(_ -> isTrusted).map(agent.hooks()::asked);
-            default -> agent.probes().asked(container, DeclaredProbe.Kind.valueOf(what.toUpperCase(Locale.ROOT)));
+                agent.hooks().find(container).filter(_ -> isTrusted).map(agent.hooks()::onRequest);
+            default -> agent.probes().onRequest(container, DeclaredProbe.Kind.valueOf(what.toUpperCase(Locale.ROOT)));
         };
     }
 
-    private PodProbes.Verdict finished(PodProbes.Attempt attempt, Optional<String> failure) {
-        return board.apply(agent -> attempt.probe().kind() == DeclaredProbe.Kind.PRESTOP
-                ? agent.hooks().finished(attempt, failure)
-                : agent.probes().finished(attempt, failure));
+    private PodProbes.Verdict onResult(PodProbes.Attempt attempt, Optional<String> failure) {
+        return state.apply(agent -> attempt.probe().kind() == DeclaredProbe.Kind.PRESTOP
+                ? agent.hooks().onResult(attempt, failure)
+                : agent.probes().onResult(attempt, failure));
     }
 
-    private Optional<PodProbes.Step> reported(String container, String query) {
+    private Optional<PodProbes.Step> onCommandResult(String container, String query) {
         Matcher result = RESULT.matcher(query);
         if (!result.matches()) {
             return Optional.empty();
@@ -113,25 +114,26 @@ public final class ForwardedProbes implements Closeable {
         Optional<String> failure = Optional.of((isHook ? "the hook's" : "the probe's") + " command "
                         + (code == TIMED_OUT ? "has timed out" : "exited with " + code))
                 .filter(_ -> code != 0);
-        return board.apply(agent ->
+        return state.apply(agent ->
                         isHook ? agent.hooks().find(container) : agent.probes().find(container, kind))
                 .filter(probe -> probe.target().isEmpty())
-                .map(probe -> finished(new PodProbes.Attempt(probe, Long.parseLong(result.group(1))), failure));
+                .map(probe -> onResult(new PodProbes.Attempt(probe, Long.parseLong(result.group(1))), failure));
     }
 
     private PodProbes.Verdict attempt(PodProbes.Attempt attempt) throws InterruptedException {
-        Optional<String> failure = new KubeletProbe(attempt.probe().target().orElseThrow(), errors::sayAtTimes)
+        Optional<String> failure = new KubeletProbe(attempt.probe().target().orElseThrow(), errors::warnThrottled)
                 .failure(attempt.probe().timeout());
-        return finished(attempt, failure);
+        return onResult(attempt, failure);
     }
 
     /** The kubelet's event has only the status, so the reason goes into the log. */
-    private void send(PodProbes.Verdict verdict, HttpListener.Request request, HttpAnswer answer) throws IOException {
-        verdict.failure().ifPresent(why -> errors.sayAtTimes(request.path() + " fails: " + why));
-        answer.send(
+    private void send(PodProbes.Verdict verdict, HttpListener.Request request, ResponseWriter response)
+            throws IOException {
+        verdict.failure().ifPresent(reason -> errors.warnThrottled(request.path() + " fails: " + reason));
+        response.send(
                 verdict.failure().isEmpty() ? 200 : 503,
                 "text/plain",
-                verdict.failure().map(why -> "failed: " + why).orElse("ok") + "\n");
+                verdict.failure().map(reason -> "failed: " + reason).orElse("ok") + "\n");
     }
 
     @Override

@@ -27,7 +27,7 @@ final class HttpListener implements Closeable {
     /** Serves a request. If it throws, the response ends early, and the client notices. */
     @FunctionalInterface
     interface Handler {
-        void serve(Request request, HttpAnswer answer) throws IOException;
+        void serve(Request request, ResponseWriter response) throws IOException;
     }
 
     /**
@@ -57,22 +57,22 @@ final class HttpListener implements Closeable {
         }
 
         /** Whether it comes from a web page, if it is not a GET. */
-        boolean ofPage() {
+        boolean isFromWebPage() {
             return header("Origin").isPresent();
         }
     }
 
-    static final int LONGEST_HEAD = 8 * 1024;
+    static final int MAX_HEAD_BYTES = 8 * 1024;
 
     private static final int BACKLOG = 16;
-    private static final Duration HEAD_LIMIT = Duration.ofSeconds(10);
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
-    private static final Duration REST_LIMIT = Duration.ofSeconds(1);
-    private static final Duration LOOK_AROUND = Duration.ofSeconds(10);
+    private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration LINGER_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
     private final ServerSocket listening;
-    private final int mostConnections;
-    private final Duration answerLimit;
+    private final int maxConnections;
+    private final Duration responseTimeout;
     private final Handler handler;
     private final Map<Socket, Long> deadlinesNanos = new ConcurrentHashMap<>();
     private final Queue<Socket> refused = new ConcurrentLinkedQueue<>();
@@ -80,17 +80,17 @@ final class HttpListener implements Closeable {
     /**
      * Binds the port and starts to serve. Port 0 means any free port.
      *
-     * @param answerLimit the time limit for a response, which is then cut off
+     * @param responseTimeout the time limit for a response, which is then cut off
      */
-    HttpListener(InetSocketAddress address, int mostConnections, Duration answerLimit, Handler handler)
+    HttpListener(InetSocketAddress address, int maxConnections, Duration responseTimeout, Handler handler)
             throws IOException {
-        this.mostConnections = mostConnections;
-        this.answerLimit = answerLimit;
+        this.maxConnections = maxConnections;
+        this.responseTimeout = responseTimeout;
         this.handler = handler;
         this.listening = new ServerSocket();
         listening.setReuseAddress(true);
         listening.bind(address, BACKLOG);
-        listening.setSoTimeout((int) LOOK_AROUND.toMillis());
+        listening.setSoTimeout((int) EXPIRY_INTERVAL.toMillis());
         daemon(this::accept, "http").start();
     }
 
@@ -102,7 +102,7 @@ final class HttpListener implements Closeable {
         while (!listening.isClosed()) {
             try {
                 Socket connection = listening.accept();
-                if (deadlinesNanos.size() < mostConnections) {
+                if (deadlinesNanos.size() < maxConnections) {
                     begin(connection);
                 } else {
                     refuse(connection);
@@ -111,21 +111,18 @@ final class HttpListener implements Closeable {
                 endRefused();
             } catch (IOException e) {
                 // closed, or the client has already disconnected, or too many open files
-                LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
-            cutOffWhatIsOver();
+            closeExpired();
         }
     }
 
     /** Needs no thread: the answer fits the buffer of a new socket. */
     private void refuse(Socket connection) {
         try {
-            HttpAnswer answer = new HttpAnswer(connection.getOutputStream());
-            answer.with("Retry-After", "1")
-                    .refuse(
-                            429,
-                            "overloaded",
-                            "this port serves at most " + mostConnections + " connections at a time");
+            ResponseWriter response = new ResponseWriter(connection.getOutputStream());
+            response.with("Retry-After", "1")
+                    .refuse(429, "overloaded", "this port serves at most " + maxConnections + " connections at a time");
             connection.shutdownOutput();
         } catch (IOException e) {
             // the client has gone
@@ -138,7 +135,7 @@ final class HttpListener implements Closeable {
     }
 
     private void begin(Socket connection) {
-        deadlinesNanos.put(connection, System.nanoTime() + HEAD_LIMIT.toNanos());
+        deadlinesNanos.put(connection, System.nanoTime() + HEAD_TIMEOUT.toNanos());
         try {
             daemon(() -> serve(connection), "http-connection").start();
         } catch (OutOfMemoryError e) {
@@ -153,7 +150,7 @@ final class HttpListener implements Closeable {
         }
     }
 
-    private void cutOffWhatIsOver() {
+    private void closeExpired() {
         long nowNanos = System.nanoTime();
         for (Map.Entry<Socket, Long> one : deadlinesNanos.entrySet()) {
             if (nowNanos - one.getValue() > 0) {
@@ -164,23 +161,23 @@ final class HttpListener implements Closeable {
 
     private void serve(Socket connection) {
         try {
-            connection.setSoTimeout((int) HEAD_LIMIT.toMillis());
-            PushbackInputStream in = new PushbackInputStream(connection.getInputStream(), LONGEST_HEAD);
+            connection.setSoTimeout((int) HEAD_TIMEOUT.toMillis());
+            PushbackInputStream in = new PushbackInputStream(connection.getInputStream(), MAX_HEAD_BYTES);
             Optional<String> head = read(in);
             if (head.isPresent()) {
-                deadlinesNanos.replace(connection, System.nanoTime() + answerLimit.toNanos());
+                deadlinesNanos.replace(connection, System.nanoTime() + responseTimeout.toNanos());
                 connection.setSoTimeout(0);
                 connection.setTcpNoDelay(true);
-                HttpAnswer answer = new HttpAnswer(
+                ResponseWriter response = new ResponseWriter(
                         connection.getOutputStream(),
                         in,
-                        limit -> deadlinesNanos.replace(connection, System.nanoTime() + limit.toNanos()));
-                answer(head.get(), answer);
-                answer.end();
+                        timeout -> deadlinesNanos.replace(connection, System.nanoTime() + timeout.toNanos()));
+                answer(head.get(), response);
+                response.end();
                 connection.shutdownOutput();
                 // unread data would reset the connection, and the answer would be lost
-                deadlinesNanos.replace(connection, System.nanoTime() + REST_LIMIT.toNanos());
-                connection.setSoTimeout((int) REST_LIMIT.toMillis());
+                deadlinesNanos.replace(connection, System.nanoTime() + LINGER_TIMEOUT.toNanos());
+                connection.setSoTimeout((int) LINGER_TIMEOUT.toMillis());
                 in.skip(2L * Limits.VALUE_BYTES);
             }
         } catch (IOException e) {
@@ -190,19 +187,19 @@ final class HttpListener implements Closeable {
         }
     }
 
-    private void answer(String head, HttpAnswer answer) throws IOException {
+    private void answer(String head, ResponseWriter response) throws IOException {
         if (!head.endsWith("\r\n\r\n")) {
-            answer.refuse(431, "headers-too-large", "the headers must have at most " + LONGEST_HEAD + " bytes");
+            response.refuse(431, "headers-too-large", "the headers must have at most " + MAX_HEAD_BYTES + " bytes");
             return;
         }
         Optional<Request> request = parse(head);
         if (request.isPresent()) {
             if (head.startsWith(" HTTP/1.0", head.indexOf("\r\n") - " HTTP/1.0".length())) {
-                answer.omitChunks();
+                response.omitChunks();
             }
-            handler.serve(request.get(), answer);
+            handler.serve(request.get(), response);
         } else {
-            answer.refuse(400, "invalid", "this is not a request of HTTP/1.1");
+            response.refuse(400, "invalid", "this is not a request of HTTP/1.1");
         }
     }
 
@@ -217,7 +214,7 @@ final class HttpListener implements Closeable {
 
     /** Reads the head of a request, or the first part of one that is too long; empty if the client gives up. */
     private static Optional<String> read(PushbackInputStream in) throws IOException {
-        byte[] head = new byte[LONGEST_HEAD];
+        byte[] head = new byte[MAX_HEAD_BYTES];
         int length = 0;
         while (length < head.length) {
             int count = in.read(head, length, head.length - length);

@@ -7,8 +7,8 @@ import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.MemberPaths;
 import io.groupmembership.sidecar.rules.AgentState;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,12 +29,12 @@ import java.util.regex.Pattern;
  * reading is disconnected after an hour like all others, and can resume with Last-Event-ID.
  */
 public final class LocalApi implements Closeable {
-    static final int MAX_CONNECTIONS = 64 + PassThrough.MAX_CALLS + PassThrough.MAX_STREAMS;
+    static final int MAX_CONNECTIONS = 64 + PassThroughProxy.MAX_CALLS + PassThroughProxy.MAX_STREAMS;
     static final int MAX_WATCHES = 16;
 
-    static final Duration LONGEST_WATCH = Duration.ofHours(1);
-    static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
-    private static final int LONGEST_EVENT_ID = 20;
+    static final Duration MAX_WATCH_TIME = Duration.ofHours(1);
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(45);
+    private static final int MAX_EVENT_ID_LENGTH = 20;
 
     private static final Pattern DRAINED = Pattern.compile("drained=(true|false)");
 
@@ -42,14 +42,15 @@ public final class LocalApi implements Closeable {
     private final Semaphore watches = new Semaphore(MAX_WATCHES);
     private final SelfApi self;
     private final ShardsApi shards;
-    private final PassThrough passThrough;
-    private final StatusBoard board;
-    private final GroupPath path;
+    private final PassThroughProxy passThrough;
+    private final LockedAgentState state;
+    private final MemberPaths paths;
     private final NodeList nodes;
 
     /** Without pass-through. */
-    public LocalApi(InetSocketAddress address, StatusBoard board, GroupPath path, NodeList nodes) throws IOException {
-        this(address, board, path, nodes, false);
+    public LocalApi(InetSocketAddress address, LockedAgentState state, MemberPaths paths, NodeList nodes)
+            throws IOException {
+        this(address, state, paths, nodes, false);
     }
 
     /**
@@ -57,132 +58,134 @@ public final class LocalApi implements Closeable {
      *
      * @param passesThrough whether the application may use the agent's identity for other groups and for keys
      */
-    public LocalApi(InetSocketAddress address, StatusBoard board, GroupPath path, NodeList nodes, boolean passesThrough)
+    public LocalApi(
+            InetSocketAddress address, LockedAgentState state, MemberPaths paths, NodeList nodes, boolean passesThrough)
             throws IOException {
-        this.passThrough =
-                new PassThrough(path, nodes, passesThrough, address.getAddress().isLoopbackAddress());
-        this.board = board;
-        this.path = path;
+        this.passThrough = new PassThroughProxy(
+                paths, nodes, passesThrough, address.getAddress().isLoopbackAddress());
+        this.state = state;
+        this.paths = paths;
         this.nodes = nodes;
-        this.self = new SelfApi(board, path);
-        this.shards = new ShardsApi(board);
-        this.listener = new HttpListener(address, MAX_CONNECTIONS, LONGEST_WATCH, this::serve);
+        this.self = new SelfApi(state, paths);
+        this.shards = new ShardsApi(state);
+        this.listener = new HttpListener(address, MAX_CONNECTIONS, MAX_WATCH_TIME, this::serve);
     }
 
     public InetSocketAddress address() {
         return listener.address();
     }
 
-    private void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
+    private void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
         if (ProbeApi.PATHS.contains(request.path())) {
-            ProbeApi.serve(request, answer, board);
+            ProbeApi.serve(request, response, state);
         } else if (request.path().equals(ShardsApi.PATH)) {
-            shards.serve(request, answer);
-        } else if (PassedPath.isMeant(request.path())) {
-            passThrough.serve(request, answer);
+            shards.serve(request, response);
+        } else if (PassThroughPaths.isNodePath(request.path())) {
+            passThrough.serve(request, response);
         } else if (!List.of("/v1/self", "/v1/view", "/v1/watch").contains(request.path())) {
-            answer.refuse(404, "not-found", "this path does not exist");
+            response.refuse(404, "not-found", "this path does not exist");
         } else if (request.path().equals("/v1/self")
                 && List.of("POST", "DELETE").contains(request.method())) {
-            change(request, answer);
+            change(request, response);
         } else if (!request.method().equals("GET")) {
             String allowed = request.path().equals("/v1/self") ? "GET, POST, DELETE" : "GET";
-            answer.with("Allow", allowed).refuse(405, "method-not-allowed", "this path supports " + allowed);
+            response.with("Allow", allowed).refuse(405, "method-not-allowed", "this path supports " + allowed);
         } else {
             switch (request.path()) {
-                case "/v1/self" -> self.get(request.query(), answer);
-                case "/v1/view" -> forward(NodeRequest.get(path.view()), answer, call -> passView(answer, call));
-                default -> passWatch(request, answer);
+                case "/v1/self" -> self.get(request.query(), response);
+                case "/v1/view" ->
+                    forward(NodeRequest.get(paths.view()), response, call -> forwardView(response, call));
+                default -> forwardWatch(request, response);
             }
         }
     }
 
-    private void change(HttpListener.Request request, HttpAnswer answer) throws IOException {
-        if (request.ofPage()) {
-            answer.refuse(403, "forbidden", "web pages may not change a member");
+    private void change(HttpListener.Request request, ResponseWriter response) throws IOException {
+        if (request.isFromWebPage()) {
+            response.refuse(403, "forbidden", "web pages may not change a member");
         } else if (request.method().equals("DELETE")) {
-            self.close(request.query(), answer);
+            self.close(request.query(), response);
         } else if (SelfApi.isAcknowledgement(request.query())) {
-            self.acknowledge(request.query(), answer);
+            self.acknowledge(request.query(), response);
         } else if (SelfApi.isResignation(request.query())) {
-            self.resign(request.query(), answer);
-        } else if (new SelfQuery(request.query()).has("failed")) {
-            reportFailure(new SelfQuery(request.query()), answer);
+            self.resign(request.query(), response);
+        } else if (new LocalApiQuery(request.query()).has("failed")) {
+            reportFailure(new LocalApiQuery(request.query()), response);
         } else {
-            drain(request, answer);
+            drain(request, response);
         }
     }
 
     /** Marks the member as drained or not drained, as the application requests. */
-    private void drain(HttpListener.Request request, HttpAnswer answer) throws IOException {
+    private void drain(HttpListener.Request request, ResponseWriter response) throws IOException {
         Matcher drained = DRAINED.matcher(request.query());
         if (!drained.matches()) {
-            answer.refuse(400, "invalid", "drained is required: /v1/self?drained=true, or false");
+            response.refuse(400, "invalid", "drained is required: /v1/self?drained=true, or false");
             return;
         }
         String value = drained.group(1);
-        amend("{\"drained\":" + value + "}", answer, call -> {
+        amend("{\"drained\":" + value + "}", response, call -> {
             // the stream may be slower than the answer, after which the application must not be told that it leads
             if (call.status() == 200 && value.equals("true")) {
-                board.tell(AgentState::stepDown);
+                state.update(AgentState::stepDown);
             }
-            answer.pass(call, "application/json");
+            response.forward(call, "application/json");
         });
     }
 
     /** Tells the nodes that the leader's work has failed, so that people can see it. */
-    private void reportFailure(SelfQuery query, HttpAnswer answer) throws IOException {
+    private void reportFailure(LocalApiQuery query, ResponseWriter response) throws IOException {
         try {
             amend(
                     "{\"failedToken\":" + query.token("failed") + "}",
-                    answer,
-                    call -> answer.pass(call, "application/json"));
-        } catch (SelfQuery.Invalid e) {
-            SelfApi.refuse(e, answer);
+                    response,
+                    call -> response.forward(call, "application/json"));
+        } catch (LocalApiQuery.InvalidException e) {
+            SelfApi.refuse(e, response);
         }
     }
 
-    private void amend(String change, HttpAnswer answer, Response response) throws IOException {
-        long incarnation = board.now().incarnation();
+    private void amend(String change, ResponseWriter response, ResponseHandler handler) throws IOException {
+        long incarnation = state.snapshot().incarnation();
         if (incarnation == 0) {
-            answer.with("Retry-After", "1").refuse(503, "no-member", "the member is joining");
+            response.with("Retry-After", "1").refuse(503, "no-member", "the member is joining");
         } else {
-            forward(new NodeRequest("POST", path.membership(incarnation), List.of(), change), answer, response);
+            forward(new NodeRequest("POST", paths.membership(incarnation), List.of(), change), response, handler);
         }
     }
 
     /** The group of a first member does not exist before its join, which may in turn wait for this answer. */
-    private void passView(HttpAnswer answer, HttpCall call) throws IOException {
-        if (call.status() != 404 || board.now().incarnation() != 0) {
-            answer.pass(call, "application/json");
+    private void forwardView(ResponseWriter response, HttpCall call) throws IOException {
+        if (call.status() != 404 || state.snapshot().incarnation() != 0) {
+            response.forward(call, "application/json");
             return;
         }
         Problem problem = call.problem();
         if (!problem.type().equals(Problem.TYPE_PREFIX + "unknown-group")) {
-            answer.refuse(404, "not-found", problem.detail());
+            response.refuse(404, "not-found", problem.detail());
             return;
         }
-        answer.send(200, "application/json", ClusterJson.object(json -> {
-            json.writeStringField("namespace", path.namespace());
-            json.writeStringField("group", path.group());
+        response.send(200, "application/json", ClusterJson.object(json -> {
+            json.writeStringField("namespace", paths.namespace());
+            json.writeStringField("group", paths.group());
             json.writeNumberField("view", 0);
             json.writeArrayFieldStart("members");
             json.writeEndArray();
         }));
     }
 
-    private interface Response {
+    private interface ResponseHandler {
         void pass(HttpCall call) throws IOException;
     }
 
     /** Hands over the response of the first node that has a final one. If none has, the refusal gives their reason. */
-    private void forward(NodeRequest request, HttpAnswer answer, Response response) throws IOException {
+    private void forward(NodeRequest request, ResponseWriter response, ResponseHandler handler) throws IOException {
         Optional<String> reason = Optional.empty();
-        List<ServerUrl> turn = nodes.inTurn();
-        for (ServerUrl node : turn) {
+        List<ServerUrl> candidates = nodes.currentFirst();
+        for (ServerUrl node : candidates) {
             try (HttpCall call = nodes.call(node)) {
-                if (opens(call, request, node.equals(turn.getLast()))) {
-                    response.pass(call);
+                if (trySend(call, request, node.equals(candidates.getLast()))) {
+                    handler.pass(call);
                     return;
                 }
                 if (call.status() == 503) {
@@ -190,75 +193,75 @@ public final class LocalApi implements Closeable {
                 }
             }
         }
-        answer.with("Retry-After", "1")
+        response.with("Retry-After", "1")
                 .refuse(
                         503,
                         reason.isPresent() ? "unavailable" : "no-node",
                         reason.orElse("no node can answer for the group at the moment"));
     }
 
-    private void passWatch(HttpListener.Request request, HttpAnswer answer) throws IOException {
+    private void forwardWatch(HttpListener.Request request, ResponseWriter response) throws IOException {
         Optional<String> lastEventId = request.lastEventId();
         Optional<String> cluster = request.header(ClusterHeader.NAME);
         if (!cluster.map(id -> id.matches("[0-9A-Fa-f-]{36}")).orElse(true)) {
-            answer.refuse(400, "invalid", ClusterHeader.NAME + " must be the id of a cluster");
+            response.refuse(400, "invalid", ClusterHeader.NAME + " must be the id of a cluster");
             return;
         }
         if (!lastEventId.map(LocalApi::isViewNumber).orElse(true)) {
-            answer.refuse(400, "invalid", "Last-Event-ID must be the number of a view");
+            response.refuse(400, "invalid", "Last-Event-ID must be the number of a view");
             return;
         }
         if (!watches.tryAcquire()) {
-            answer.with("Retry-After", "5")
+            response.with("Retry-After", "5")
                     .refuse(429, "too-many-watchers", "at most " + MAX_WATCHES + " clients can watch at a time");
             return;
         }
         try {
-            NodeRequest watch = NodeRequest.watch(path.watch(), lastEventId.orElse(null));
+            NodeRequest watch = NodeRequest.watch(paths.watch(), lastEventId.orElse(null));
             forward(
                     cluster.map(id -> watch.with(ClusterHeader.NAME, id)).orElse(watch),
-                    answer,
-                    call -> relay(answer, call));
+                    response,
+                    call -> relay(response, call));
         } finally {
             watches.release();
         }
     }
 
     /** Whether the node's response is final. Otherwise, try another node. */
-    private boolean opens(HttpCall call, NodeRequest request, boolean isLastNode) {
+    private boolean trySend(HttpCall call, NodeRequest request, boolean isLastNode) {
         try {
-            NodeAttempt.send(call, request, new byte[0], isLastNode);
+            ForwardingTimeouts.send(call, request, new byte[0], isLastNode);
             if (call.status() < 500 && call.status() != 429) {
                 return true;
             }
         } catch (IOException e) {
             // like a refusal
         }
-        nodes.failed(call.node());
+        nodes.onFailure(call.node());
         return false;
     }
 
     /** Forwards a node's stream, with the agent's own events in between. */
-    private void relay(HttpAnswer answer, HttpCall call) throws IOException {
-        call.limitEachRead(SILENCE_LIMIT);
+    private void relay(ResponseWriter response, HttpCall call) throws IOException {
+        call.setReadTimeout(SILENCE_TIMEOUT);
         if (call.status() != 200) {
-            answer.pass(call, "application/problem+json");
+            response.forward(call, "application/problem+json");
             return;
         }
-        call.header(ClusterHeader.NAME).ifPresent(id -> answer.with(ClusterHeader.NAME, id));
-        answer.begin(200, "text/event-stream");
-        try (WatchRelay relay = new WatchRelay(answer, board, call)) {
+        call.header(ClusterHeader.NAME).ifPresent(id -> response.with(ClusterHeader.NAME, id));
+        response.begin(200, "text/event-stream");
+        try (WatchRelay relay = new WatchRelay(response, state, call)) {
             InputStream in = call.body();
             byte[] buffer = new byte[8 * 1024];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                relay.pass(buffer, count);
+                relay.forward(buffer, count);
             }
         }
     }
 
     private static boolean isViewNumber(String text) {
         return !text.isEmpty()
-                && text.length() <= LONGEST_EVENT_ID
+                && text.length() <= MAX_EVENT_ID_LENGTH
                 && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 

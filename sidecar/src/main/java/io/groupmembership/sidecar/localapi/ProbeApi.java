@@ -1,6 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.rules.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -19,15 +19,15 @@ public final class ProbeApi implements Closeable {
     static final List<String> PATHS = List.of("/healthz", "/readyz", "/serving", "/leader");
 
     private static final int MAX_CONNECTIONS = 16;
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final HttpListener listener;
-    private final StatusBoard board;
+    private final LockedAgentState state;
 
     /** Binds the port and starts to serve. Port 0 means any free port. */
-    public ProbeApi(InetSocketAddress address, StatusBoard board) throws IOException {
-        this.board = board;
-        this.listener = new HttpListener(address, MAX_CONNECTIONS, ANSWER_LIMIT, this::serve);
+    public ProbeApi(InetSocketAddress address, LockedAgentState state) throws IOException {
+        this.state = state;
+        this.listener = new HttpListener(address, MAX_CONNECTIONS, RESPONSE_TIMEOUT, this::serve);
     }
 
     /**
@@ -36,7 +36,7 @@ public final class ProbeApi implements Closeable {
      * @param head the part of a request that has arrived
      * @return the complete response, or no bytes if the request is invalid; empty if more of the head must arrive first
      */
-    public static Optional<byte[]> answer(String head, StatusBoard board) {
+    public static Optional<byte[]> answer(String head, LockedAgentState state) {
         if (!head.contains("\r\n\r\n")) {
             return Optional.empty();
         }
@@ -44,7 +44,7 @@ public final class ProbeApi implements Closeable {
         Optional<HttpListener.Request> request = HttpListener.parse(head);
         if (request.isPresent()) {
             try {
-                serve(request.get(), new HttpAnswer(out), board);
+                serve(request.get(), new ResponseWriter(out), state);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -56,47 +56,48 @@ public final class ProbeApi implements Closeable {
         return listener.address();
     }
 
-    private void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
-        serve(request, answer, board);
+    private void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
+        serve(request, response, state);
     }
 
     /** Any method works like GET, because balancers send HEAD, OPTIONS or POST too. */
-    static void serve(HttpListener.Request request, HttpAnswer answer, StatusBoard board) throws IOException {
+    static void serve(HttpListener.Request request, ResponseWriter response, LockedAgentState state)
+            throws IOException {
         if (request.method().equals("HEAD")) {
-            answer.omitBody();
+            response.omitBody();
         }
-        MemberState state = board.now().state();
+        MemberState memberState = state.snapshot().state();
         if (!PATHS.contains(request.path())) {
-            answer.refuse(404, "not-found", "this path does not exist: try " + String.join(", ", PATHS));
+            response.refuse(404, "not-found", "this path does not exist: try " + String.join(", ", PATHS));
         } else if (request.query().equals("trial=passed")
-                && !board.apply(agent -> agent.trial().isPassed())) {
-            answer.refuse(503, "on-trial", "no pod of this release has led and worked yet");
+                && !state.apply(agent -> agent.trial().pollPassed())) {
+            response.refuse(503, "on-trial", "no pod of this release has led and worked yet");
         } else if (request.path().equals("/healthz")) {
-            answer.send(200, "text/plain", "ok\n");
-        } else if (state != MemberState.MEMBER) {
-            answer.refuse(503, "no-member", "the agent is not a member now, but " + state.word());
+            response.send(200, "text/plain", "ok\n");
+        } else if (memberState != MemberState.MEMBER) {
+            response.refuse(503, "no-member", "the agent is not a member now, but " + memberState.word());
         } else if (request.path().equals("/readyz")) {
-            answer.send(200, "text/plain", "member\n");
+            response.send(200, "text/plain", "member\n");
         } else if (request.path().equals("/serving")) {
             hint(
-                    answer,
-                    board.apply(agent -> agent.application().serves()),
+                    response,
+                    state.apply(agent -> agent.application().serves()),
                     "serving",
                     "the member is drained, or its application is not ready");
         } else {
             hint(
-                    answer,
-                    board.apply(agent -> agent.application().servesAsLeader()),
+                    response,
+                    state.apply(agent -> agent.application().servesAsLeader()),
                     "leading",
                     "the member does not lead, or its application is not ready");
         }
     }
 
-    private static void hint(HttpAnswer answer, boolean holds, String word, String otherwise) throws IOException {
+    private static void hint(ResponseWriter response, boolean holds, String word, String otherwise) throws IOException {
         if (holds) {
-            answer.send(200, "text/plain", word + "\n");
+            response.send(200, "text/plain", word + "\n");
         } else {
-            answer.refuse(503, "not-" + word, otherwise);
+            response.refuse(503, "not-" + word, otherwise);
         }
     }
 

@@ -6,12 +6,12 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.cluster.ClusterJson;
-import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.MemberPaths;
+import io.groupmembership.sidecar.rules.AgentSettings;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Readers;
-import io.groupmembership.sidecar.rules.Self;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,127 +28,129 @@ final class SelfApi {
     static final int MAX_WAITING = 32;
 
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
-    private final StatusBoard board;
-    private final GroupPath path;
+    private final LockedAgentState state;
+    private final MemberPaths paths;
     private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
-    SelfApi(StatusBoard board, GroupPath path) {
-        this.board = board;
-        this.path = path;
+    SelfApi(LockedAgentState state, MemberPaths paths) {
+        this.state = state;
+        this.paths = paths;
     }
 
-    void get(String text, HttpAnswer answer) throws IOException {
-        SelfQuery query = new SelfQuery(text);
+    void get(String text, ResponseWriter response) throws IOException {
+        LocalApiQuery query = new LocalApiQuery(text);
         try {
             OptionalLong started =
-                    query.startedNanos(board.settings(), BootClock.system().nanos());
+                    query.startedNanos(state.settings(), BootClock.system().nanos());
             Optional<String> goal = query.waitsFor();
-            Readers.Work work = query.work();
+            ReaderRegistry.Work work = query.work();
             if (goal.isPresent()) {
                 Duration timeout = query.timeout();
-                hold(
+                serveLongRequest(
                         Promises.UNNAMED,
                         started,
-                        Readers.Work.UNKNOWN,
-                        answer,
-                        reader -> await(reader, goal.get(), timeout, answer));
+                        ReaderRegistry.Work.UNKNOWN,
+                        response,
+                        reader -> await(reader, goal.get(), timeout, response));
             } else if (query.watches()) {
                 boolean isLauncher = query.has("launcher");
-                hold(query.reader(), started, work, answer, reader -> stream(reader, work, isLauncher, answer));
+                serveLongRequest(
+                        query.reader(), started, work, response, reader -> stream(reader, work, isLauncher, response));
             } else if (work.job().isPresent()) {
-                answer.send(200, "application/json", json(askOnce(query.reader(), started, work), work, true));
+                response.send(200, "application/json", json(readOnce(query.reader(), started, work), work, true));
             } else {
                 send(
-                        board.apply(agent -> agent.readers()
+                        state.apply(agent -> agent.readers()
                                         .open(Promises.UNNAMED, started)
                                         .answer())
                                 .orElseThrow(),
-                        answer);
+                        response);
             }
-        } catch (SelfQuery.Invalid e) {
-            refuse(e, answer);
+        } catch (LocalApiQuery.InvalidException e) {
+            refuse(e, response);
         }
     }
 
-    private Readers.Answer askOnce(String name, OptionalLong started, Readers.Work work) {
-        return board.apply(agent -> {
-            Readers.Reader reader = agent.readers().open(name, started, work);
-            Readers.Answer told = reader.answer().orElseThrow();
-            reader.disconnected();
-            return told;
+    private ReaderRegistry.Answer readOnce(String name, OptionalLong started, ReaderRegistry.Work work) {
+        return state.apply(agent -> {
+            ReaderRegistry.Reader reader = agent.readers().open(name, started, work);
+            ReaderRegistry.Answer answer = reader.answer().orElseThrow();
+            reader.onDisconnected();
+            return answer;
         });
     }
 
     static boolean isAcknowledgement(String text) {
-        return new SelfQuery(text).has("acknowledge");
+        return new LocalApiQuery(text).has("acknowledge");
     }
 
-    void acknowledge(String text, HttpAnswer answer) throws IOException {
-        SelfQuery query = new SelfQuery(text);
+    void acknowledge(String text, ResponseWriter response) throws IOException {
+        LocalApiQuery query = new LocalApiQuery(text);
         try {
             String reader = query.requiredReader();
             long receipt = query.receipt();
-            if (board.apply(agent -> agent.readers().acknowledge(reader, receipt))) {
-                answer.send(200, "application/json", "{}");
+            if (state.apply(agent -> agent.readers().acknowledge(reader, receipt))) {
+                response.send(200, "application/json", "{}");
             } else {
-                answer.refuse(
+                response.refuse(
                         409,
                         "still-leading",
                         "the reader still has a promise: acknowledge must be the value in its latest event");
             }
-        } catch (SelfQuery.Invalid e) {
-            refuse(e, answer);
+        } catch (LocalApiQuery.InvalidException e) {
+            refuse(e, response);
         }
     }
 
     static boolean isResignation(String text) {
-        return new SelfQuery(text).has("resign");
+        return new LocalApiQuery(text).has("resign");
     }
 
-    void resign(String text, HttpAnswer answer) throws IOException {
+    void resign(String text, ResponseWriter response) throws IOException {
         try {
-            long token = new SelfQuery(text).token("resign");
-            board.tell(agent -> agent.application().resign(token, Duration.ZERO));
-            answer.send(200, "application/json", "{}");
-        } catch (SelfQuery.Invalid e) {
-            refuse(e, answer);
+            long token = new LocalApiQuery(text).token("resign");
+            state.update(agent -> agent.application().resign(token, Duration.ZERO));
+            response.send(200, "application/json", "{}");
+        } catch (LocalApiQuery.InvalidException e) {
+            refuse(e, response);
         }
     }
 
-    void close(String text, HttpAnswer answer) throws IOException {
+    void close(String text, ResponseWriter response) throws IOException {
         try {
-            String reader = new SelfQuery(text).requiredReader();
-            board.tell(agent -> agent.readers().close(reader));
-            answer.send(200, "application/json", "{}");
-        } catch (SelfQuery.Invalid e) {
-            refuse(e, answer);
+            String reader = new LocalApiQuery(text).requiredReader();
+            state.update(agent -> agent.readers().close(reader));
+            response.send(200, "application/json", "{}");
+        } catch (LocalApiQuery.InvalidException e) {
+            refuse(e, response);
         }
     }
 
-    static void refuse(SelfQuery.Invalid e, HttpAnswer answer) throws IOException {
-        answer.refuse(400, "invalid", String.valueOf(e.getMessage()));
+    static void refuse(LocalApiQuery.InvalidException e, ResponseWriter response) throws IOException {
+        response.refuse(400, "invalid", String.valueOf(e.getMessage()));
     }
 
-    private interface Held {
-        void serve(Readers.Reader reader) throws IOException, InterruptedException;
+    private interface LongRequest {
+        void serve(ReaderRegistry.Reader reader) throws IOException, InterruptedException;
     }
 
     /** Serves a request that takes its time. It ends as soon as the client has disconnected. */
-    private void hold(String name, OptionalLong started, Readers.Work work, HttpAnswer answer, Held held)
+    private void serveLongRequest(
+            String name, OptionalLong started, ReaderRegistry.Work work, ResponseWriter response, LongRequest request)
             throws IOException {
         if (!waiting.tryAcquire()) {
-            answer.with("Retry-After", "1")
+            response.with("Retry-After", "1")
                     .refuse(
                             429,
                             "too-many-watchers",
                             "at most " + MAX_WAITING + " clients can watch or wait at a time");
             return;
         }
-        Readers.Reader reader = board.apply(agent -> agent.readers().open(name, started, work));
-        Runnable disconnected = () -> board.tell(_ -> reader.disconnected());
+        ReaderRegistry.Reader reader = state.apply(agent -> agent.readers().open(name, started, work));
+        Runnable disconnected = () -> state.update(_ -> reader.onDisconnected());
         try {
-            answer.whenDisconnected(disconnected);
-            held.serve(reader);
+            response.whenDisconnected(disconnected);
+            request.serve(reader);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -157,27 +159,28 @@ final class SelfApi {
         }
     }
 
-    private void await(Readers.Reader reader, String goal, Duration timeout, HttpAnswer answer)
+    private void await(ReaderRegistry.Reader reader, String goal, Duration timeout, ResponseWriter response)
             throws IOException, InterruptedException {
-        if (goal.equals("leader") && !board.settings().isLeased()) {
-            answer.refuse(409, "no-lease", "only a member with a lease can know that it leads: use --heartbeat udp");
+        if (goal.equals("leader") && !state.settings().isLeased()) {
+            response.refuse(409, "no-lease", "only a member with a lease can know that it leads: use --heartbeat udp");
             return;
         }
-        Predicate<Self> isReached = goal.equals("leader") ? Self::leads : self -> self.state() == MemberState.MEMBER;
-        Predicate<Self> isFinal = isReached.or(self -> self.state() == MemberState.LEFT);
-        Optional<Readers.Answer> told = await(
+        Predicate<MemberSnapshot> isReached =
+                goal.equals("leader") ? MemberSnapshot::leads : self -> self.state() == MemberState.MEMBER;
+        Predicate<MemberSnapshot> isFinal = isReached.or(self -> self.state() == MemberState.LEFT);
+        Optional<ReaderRegistry.Answer> answer = await(
                         reader, () -> reader.answer().filter(one -> isFinal.test(one.self())), timeout)
-                .or(() -> board.apply(_ -> reader.answer()));
-        if (told.isEmpty()) {
+                .or(() -> state.apply(_ -> reader.answer()));
+        if (answer.isEmpty()) {
             return;
         }
-        Self self = told.get().self();
+        MemberSnapshot self = answer.get().self();
         if (isReached.test(self)) {
-            send(told.get(), answer);
+            send(answer.get(), response);
         } else if (self.state() == MemberState.MEMBER) {
-            answer.refuse(503, "not-leading", "the member does not lead after " + timeout.toSeconds() + " s");
+            response.refuse(503, "not-leading", "the member does not lead after " + timeout.toSeconds() + " s");
         } else {
-            answer.refuse(
+            response.refuse(
                     503,
                     "no-member",
                     "the agent is not a member now, but " + self.state().word());
@@ -185,39 +188,42 @@ final class SelfApi {
     }
 
     /** Empty after the time limit, or once the reader has ended. */
-    private Optional<Readers.Answer> await(
-            Readers.Reader reader, Supplier<Optional<Readers.Answer>> due, Duration limit) throws InterruptedException {
-        return board.await(_ -> Optional.of(due.get()).filter(told -> told.isPresent() || reader.hasEnded()), limit)
-                .flatMap(told -> told);
+    private Optional<ReaderRegistry.Answer> await(
+            ReaderRegistry.Reader reader, Supplier<Optional<ReaderRegistry.Answer>> due, Duration timeout)
+            throws InterruptedException {
+        return state.await(
+                        _ -> Optional.of(due.get()).filter(answer -> answer.isPresent() || reader.hasEnded()), timeout)
+                .flatMap(answer -> answer);
     }
 
-    private void stream(Readers.Reader reader, Readers.Work work, boolean isLauncher, HttpAnswer answer)
+    private void stream(
+            ReaderRegistry.Reader reader, ReaderRegistry.Work work, boolean isLauncher, ResponseWriter response)
             throws IOException, InterruptedException {
-        answer.with("Cache-Control", "no-store").begin(200, "text/event-stream");
+        response.with("Cache-Control", "no-store").begin(200, "text/event-stream");
         while (true) {
-            Optional<Readers.Answer> told = await(reader, () -> reader.news(isLauncher), KEEP_ALIVE);
-            if (told.isEmpty() && board.apply(_ -> reader.hasEnded())) {
+            Optional<ReaderRegistry.Answer> answer = await(reader, () -> reader.nextEvent(isLauncher), KEEP_ALIVE);
+            if (answer.isEmpty() && state.apply(_ -> reader.hasEnded())) {
                 return;
             }
-            String event = told.map(news -> "event: self\ndata: " + json(news, work, true))
+            String event = answer.map(news -> "event: self\ndata: " + json(news, work, true))
                     .orElse(": keepalive");
             byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
-            answer.chunk(bytes, bytes.length);
+            response.chunk(bytes, bytes.length);
         }
     }
 
-    private void send(Readers.Answer told, HttpAnswer answer) throws IOException {
-        answer.send(200, "application/json", json(told, Readers.Work.UNKNOWN, false));
+    private void send(ReaderRegistry.Answer answer, ResponseWriter response) throws IOException {
+        response.send(200, "application/json", json(answer, ReaderRegistry.Work.UNKNOWN, false));
     }
 
-    private String json(Readers.Answer told, Readers.Work work, boolean isEvent) {
-        Self self = told.self();
+    private String json(ReaderRegistry.Answer answer, ReaderRegistry.Work work, boolean isEvent) {
+        MemberSnapshot self = answer.self();
         boolean admitted = self.incarnation() > 0;
         return ClusterJson.object(json -> {
             json.writeStringField("state", self.state().word());
-            json.writeStringField("namespace", path.namespace());
-            json.writeStringField("group", path.group());
-            json.writeStringField("memberId", path.memberId());
+            json.writeStringField("namespace", paths.namespace());
+            json.writeStringField("group", paths.group());
+            json.writeStringField("memberId", paths.memberId());
             // the token's old name
             writeNumber(json, "incarnation", admitted ? self.token() : null);
             writeNumber(json, "view", admitted ? self.view() : null);
@@ -233,36 +239,36 @@ final class SelfApi {
                 json.writeStringField("job", work.job().get());
             }
             if (work.wantsGrace()) {
-                writeGrace(json, board.settings());
+                writeGrace(json, state.settings());
             }
             if (isEvent) {
-                OptionalLong receipt = told.receipt();
+                OptionalLong receipt = answer.receipt();
                 json.writeStringField(
                         "acknowledge", receipt.isPresent() ? Long.toHexString(receipt.getAsLong()) : null);
             }
-            if (isEvent && board.settings().whileLeader().isPresent()) {
-                writeDeadline(json, told);
+            if (isEvent && state.settings().whileLeader().isPresent()) {
+                writeDeadline(json, answer);
             }
         });
     }
 
     /** Tells a library how long to wait for its work when it is closed. */
-    static void writeGrace(JsonGenerator json, Settings settings) throws IOException {
+    static void writeGrace(JsonGenerator json, AgentSettings settings) throws IOException {
         if (settings.stop().grace().isPositive()) {
             json.writeNumberField("stopGraceMillis", settings.stop().grace().toMillis());
         }
     }
 
     /** For the launcher in a pod, which stops the command. */
-    private void writeDeadline(JsonGenerator json, Readers.Answer told) throws IOException {
-        StopTime time = told.stopTime();
-        Long endsNanos = told.self().leads() ? told.self().leaseEndsNanos() : null;
-        OptionalLong graceEnds = told.graceEndsNanos();
+    private void writeDeadline(JsonGenerator json, ReaderRegistry.Answer answer) throws IOException {
+        StopTime time = answer.stopTime();
+        Long endsNanos = answer.self().leads() ? answer.self().leaseEndsNanos() : null;
+        OptionalLong graceEnds = answer.graceEndsNanos();
         writeNumber(json, "terminateAtBoottimeNanos", endsNanos == null ? null : time.terminateAt(endsNanos));
         Long ofGrace = graceEnds.isPresent() ? graceEnds.getAsLong() : null;
         writeNumber(json, "killAtBoottimeNanos", endsNanos == null ? ofGrace : Long.valueOf(time.killAt(endsNanos)));
-        json.writeNumberField("stopSignal", board.settings().stop().signal().number());
-        json.writeBooleanField("stopFirst", board.settings().stop().onlyFirst());
+        json.writeNumberField("stopSignal", state.settings().stop().signal().number());
+        json.writeBooleanField("stopFirst", state.settings().stop().onlyFirst());
     }
 
     private static void writeNumber(JsonGenerator json, String field, @Nullable Long number) throws IOException {

@@ -4,8 +4,8 @@ import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.ShardJson;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.rules.OwnShards;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.rules.MemberShards;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,57 +16,58 @@ import java.util.concurrent.Semaphore;
 final class ShardsApi {
     static final String PATH = "/v1/shards";
     private static final int MAX_WAITING = 8;
-    private static final long NANOS_OF_MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final StatusBoard board;
+    private final LockedAgentState state;
     private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
-    ShardsApi(StatusBoard board) {
-        this.board = board;
+    ShardsApi(LockedAgentState state) {
+        this.state = state;
     }
 
-    void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
-        SelfQuery query = new SelfQuery(request.query());
+    void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
+        LocalApiQuery query = new LocalApiQuery(request.query());
         try {
             if (!List.of("POST", "DELETE").contains(request.method())) {
-                answer.with("Allow", "POST, DELETE")
+                response.with("Allow", "POST, DELETE")
                         .refuse(405, "method-not-allowed", "this path supports POST, DELETE");
-            } else if (request.ofPage()) {
-                answer.refuse(403, "forbidden", "web pages may not take shards");
-            } else if (!board.settings().isLeased()) {
-                answer.refuse(409, "no-lease", "only a member with a lease can own shards: use --heartbeat udp");
+            } else if (request.isFromWebPage()) {
+                response.refuse(403, "forbidden", "web pages may not take shards");
+            } else if (!state.settings().isLeased()) {
+                response.refuse(409, "no-lease", "only a member with a lease can own shards: use --heartbeat udp");
             } else if (!query.has("reader")) {
-                answer.refuse(400, "invalid", "reader is required: a name that no other process uses, such as a UUID");
+                response.refuse(
+                        400, "invalid", "reader is required: a name that no other process uses, such as a UUID");
             } else if (request.method().equals("DELETE")) {
                 String reader = query.reader();
-                board.tell(agent -> agent.shards().leave(reader));
-                answer.send(200, "application/json", "{}");
+                state.update(agent -> agent.shards().leave(reader));
+                response.send(200, "application/json", "{}");
             } else {
-                poll(query, answer);
+                poll(query, response);
             }
-        } catch (SelfQuery.Invalid e) {
-            answer.refuse(400, "invalid", String.valueOf(e.getMessage()));
+        } catch (LocalApiQuery.InvalidException e) {
+            response.refuse(400, "invalid", String.valueOf(e.getMessage()));
         }
     }
 
-    private void poll(SelfQuery query, HttpAnswer answer) throws IOException, SelfQuery.Invalid {
+    private void poll(LocalApiQuery query, ResponseWriter response) throws IOException, LocalApiQuery.InvalidException {
         String reader = query.reader();
         int capacity = query.capacity();
         long after = query.version("after").orElse(-1);
         long done = query.version("done").orElse(0);
         OptionalLong started =
-                query.startedNanos(board.settings(), BootClock.system().nanos());
+                query.startedNanos(state.settings(), BootClock.system().nanos());
         Set<Integer> failing = query.failingShards();
         if (!waiting.tryAcquire()) {
-            answer.with("Retry-After", "1")
+            response.with("Retry-After", "1")
                     .refuse(429, "too-many-watchers", "at most " + MAX_WAITING + " requests can wait for shards");
             return;
         }
         try {
-            OwnShards.Poll poll = board.apply(agent -> agent.shards().ask(reader, capacity, after, done, started));
-            board.tell(agent -> agent.shards().reportFailing(reader, failing));
-            answer.whenDisconnected(() -> board.tell(_ -> poll.disconnected()));
-            answer.send(200, "application/json", json(board.await(_ -> poll.answer())));
+            MemberShards.Poll poll = state.apply(agent -> agent.shards().poll(reader, capacity, after, done, started));
+            state.update(agent -> agent.shards().reportFailing(reader, failing));
+            response.whenDisconnected(() -> state.update(_ -> poll.onDisconnected()));
+            response.send(200, "application/json", json(state.await(_ -> poll.answer())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -74,18 +75,18 @@ final class ShardsApi {
         }
     }
 
-    private String json(Ownership.Answer told) {
+    private String json(Ownership.Answer answer) {
         return ClusterJson.object(json -> {
             // a string, because it may be too large for JavaScript
-            json.writeStringField("version", Long.toString(told.version()));
-            json.writeNumberField("count", told.count());
+            json.writeStringField("version", Long.toString(answer.version()));
+            json.writeNumberField("count", answer.count());
             json.writeNumberField(
                     "leaseRemainingMillis",
-                    Math.max(0, told.untilNanos() - board.now().atNanos()) / NANOS_OF_MILLI);
-            json.writeNumberField("leaseEndsBoottimeNanos", told.untilNanos());
+                    Math.max(0, answer.untilNanos() - state.snapshot().atNanos()) / NANOS_PER_MILLI);
+            json.writeNumberField("leaseEndsBoottimeNanos", answer.untilNanos());
             json.writeStringField("clock", BootClock.system().source().word());
-            SelfApi.writeGrace(json, board.settings());
-            ShardJson.write(json, "shards", told.shards());
+            SelfApi.writeGrace(json, state.settings());
+            ShardJson.write(json, "shards", answer.shards());
         });
     }
 }

@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.sidecar.cluster.ClusterJson;
-import io.groupmembership.sidecar.member.StatusBoard;
+import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.MemberState;
 import java.io.Closeable;
@@ -19,26 +19,26 @@ import java.util.Optional;
  * that detects that the member is fenced must not wait for a watcher that has stopped reading.
  */
 final class WatchRelay implements Closeable {
-    private final HttpAnswer answer;
-    private final StatusBoard board;
+    private final ResponseWriter response;
+    private final LockedAgentState state;
     private final Closeable source;
-    private final Thread own;
+    private final Thread stateThread;
     private String pending = "";
     private int newlines = 2;
     private volatile boolean closed;
 
     /** @param source is closed when the watcher disconnects */
-    WatchRelay(HttpAnswer answer, StatusBoard board, Closeable source) {
-        this.answer = answer;
-        this.board = board;
+    WatchRelay(ResponseWriter response, LockedAgentState state, Closeable source) {
+        this.response = response;
+        this.state = state;
         this.source = source;
-        this.own =
-                Thread.ofPlatform().name("watch").daemon().stackSize(256 * 1024).unstarted(this::tellOfChanges);
-        own.start();
+        this.stateThread =
+                Thread.ofPlatform().name("watch").daemon().stackSize(256 * 1024).unstarted(this::sendStateChanges);
+        stateThread.start();
     }
 
     /** Forwards bytes of a node's stream. */
-    synchronized void pass(byte[] bytes, int count) throws IOException {
+    synchronized void forward(byte[] bytes, int count) throws IOException {
         int sent = 0;
         for (int i = 0; i < count; i++) {
             newlines = bytes[i] == '\n' ? newlines + 1 : bytes[i] == '\r' ? newlines : 0;
@@ -51,16 +51,16 @@ final class WatchRelay implements Closeable {
         send(bytes, sent, count);
     }
 
-    private void tellOfChanges() {
+    private void sendStateChanges() {
         long number = -1;
         try {
             while (!closed) {
                 long after = number;
-                for (AgentState.Change change : board.await(
+                for (AgentState.Change change : state.await(
                         agent -> Optional.of(agent.changesAfter(after)).filter(all -> !all.isEmpty()))) {
                     number = change.number();
                     if (change.state() == MemberState.MEMBER || change.state() == MemberState.FENCED) {
-                        tell(change);
+                        sendStateChange(change);
                     }
                 }
             }
@@ -76,7 +76,7 @@ final class WatchRelay implements Closeable {
         }
     }
 
-    private synchronized void tell(AgentState.Change change) throws IOException {
+    private synchronized void sendStateChange(AgentState.Change change) throws IOException {
         pending += "event: " + change.state().word() + "\ndata: "
                 + ClusterJson.object(json -> json.writeNumberField("incarnation", change.incarnation())) + "\n\n";
         if (newlines >= 2) {
@@ -88,20 +88,20 @@ final class WatchRelay implements Closeable {
         byte[] bytes = pending.getBytes(StandardCharsets.UTF_8);
         pending = "";
         if (!closed) {
-            answer.chunk(bytes, bytes.length);
+            response.chunk(bytes, bytes.length);
         }
     }
 
     private void send(byte[] bytes, int from, int to) throws IOException {
         if (to > from) {
-            answer.chunk(Arrays.copyOfRange(bytes, from, to), to - from);
+            response.chunk(Arrays.copyOfRange(bytes, from, to), to - from);
         }
     }
 
     @Override
     public void close() {
         closed = true;
-        own.interrupt();
+        stateThread.interrupt();
         synchronized (this) {
             // finish sending before the stream ends
             pending = "";

@@ -12,9 +12,9 @@ import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.rules.Addresses;
-import io.groupmembership.sidecar.rules.Errand;
-import io.groupmembership.sidecar.rules.Joining;
+import io.groupmembership.sidecar.rules.AnnouncedAddresses;
+import io.groupmembership.sidecar.rules.JoinStage;
+import io.groupmembership.sidecar.rules.LifecycleAction;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,44 +26,44 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests of {@link Joining}. */
+/** Sends the requests of {@link JoinStage}. */
 final class JoinCalls {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
-    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
     private static final int ANSWER_BYTES = 64 * 1024;
 
     /** The size of the agent's own metadata entry, which is omitted if the user's entries leave no room for it. */
     private static final int MAX_ASKED_BYTES = 64;
 
     private final NodeList nodes;
-    private final GroupPath path;
-    private final StatusBoard board;
+    private final MemberPaths paths;
+    private final LockedAgentState state;
     private final Map<String, String> metadata;
     private final AtomicBoolean isRepeating = new AtomicBoolean();
 
     /** When the join was first requested, by two clocks. Its repetitions must have the same body. */
-    private long askedNanos;
+    private long requestedNanos;
 
-    private long askedSeconds;
+    private long requestedSeconds;
 
-    JoinCalls(NodeList nodes, GroupPath path, StatusBoard board, Map<String, String> metadata) {
+    JoinCalls(NodeList nodes, MemberPaths paths, LockedAgentState state, Map<String, String> metadata) {
         this.nodes = nodes;
-        this.path = path;
-        this.board = board;
+        this.paths = paths;
+        this.state = state;
         this.metadata = metadata;
     }
 
     /** Returns whether to try another node. */
-    boolean send(HttpCall call, Errand.Join errand) {
-        Joining.Request join = errand.request();
-        Joining joining = errand.joining();
+    boolean send(HttpCall call, LifecycleAction.Join action) {
+        JoinStage.Request join = action.request();
+        JoinStage joinStage = action.joinStage();
         String node = call.node().toString();
-        if (join.askedNanos() != askedNanos) {
-            askedNanos = join.askedNanos();
-            askedSeconds = System.currentTimeMillis() / 1_000;
+        if (join.requestedNanos() != requestedNanos) {
+            requestedNanos = join.requestedNanos();
+            requestedSeconds = System.currentTimeMillis() / 1_000;
         }
-        NodeRequest request = request(join, askedSeconds);
-        if (board.settings().whileLeader().isPresent()) {
+        NodeRequest request = request(join, requestedSeconds);
+        if (state.settings().whileLeader().isPresent()) {
             request = request.with(JoinHeaders.WHILE_LEADER, "true");
         }
         if (join.drained()) {
@@ -73,33 +73,33 @@ final class JoinCalls {
             request = request.with(JoinHeaders.REACHABLE_BY, JoinHeaders.ALL_NODES);
         }
         try {
-            call.send(request, CONNECT_LIMIT, ATTEMPT_LIMIT);
+            call.send(request, CONNECT_TIMEOUT, ATTEMPT_TIMEOUT);
             ByteArrayInputStream answer = new ByteArrayInputStream(call.bodyOfAtMost(ANSWER_BYTES));
             int status = call.status();
             if (status == 200 || status == 201) {
                 JoinResponse membership = ClusterJson.joinResponse(answer);
-                board.tell(_ -> joining.accepted(membership, status == 201));
+                state.update(_ -> joinStage.onAccepted(membership, status == 201));
                 return false;
             }
             Problem problem = ClusterJson.problem(status, answer);
             if (call.wasResent()) {
-                return board.apply(_ -> joining.unanswered(node + ": " + problem.detail(), true));
+                return state.apply(_ -> joinStage.onNoResponse(node + ": " + problem.detail(), true));
             }
-            return board.apply(_ -> joining.refused(node, status, call.retryAfter(), problem, remoteNodes(call)));
+            return state.apply(_ -> joinStage.onRefused(node, status, call.retryAfter(), problem, remoteNodes(call)));
         } catch (IOException e) {
-            return board.apply(_ -> joining.unanswered(ErrorLines.describe(call, e), call.wasConnected()));
+            return state.apply(_ -> joinStage.onNoResponse(ErrorLog.describe(call, e), call.wasConnected()));
         }
     }
 
     /** Returns at once, and does nothing while an earlier repetition waits for its answer. Thread-safe. */
-    void repeat(Joining.Request join) {
+    void repeat(JoinStage.Request join) {
         if (isRepeating.compareAndSet(false, true)) {
             Thread.ofPlatform().name("repeated-join").daemon().start(() -> {
                 int status = statusOf(join);
                 isRepeating.set(false);
-                board.tell(agent -> {
-                    if (agent.now().instance().equals(join.instance())) {
-                        agent.podApplication().checked(status);
+                state.update(agent -> {
+                    if (agent.snapshot().instance().equals(join.instance())) {
+                        agent.presence().onCheckResponse(status);
                     }
                 });
             });
@@ -107,9 +107,9 @@ final class JoinCalls {
     }
 
     /** 0 if there is no answer. */
-    private int statusOf(Joining.Request join) {
-        try (HttpCall call = nodes.repeatableCall(nodes.current())) {
-            call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_LIMIT, ATTEMPT_LIMIT);
+    private int statusOf(JoinStage.Request join) {
+        try (HttpCall call = nodes.idempotentCall(nodes.current())) {
+            call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_TIMEOUT, ATTEMPT_TIMEOUT);
             call.skipBody();
             return call.status();
         } catch (IOException e) {
@@ -117,11 +117,11 @@ final class JoinCalls {
         }
     }
 
-    private NodeRequest request(Joining.Request join, long epochSeconds) {
-        Addresses addresses = join.addresses();
-        Candidacy.Role role = board.settings().role();
+    private NodeRequest request(JoinStage.Request join, long epochSeconds) {
+        AnnouncedAddresses addresses = join.addresses();
+        Candidacy.Role role = state.settings().role();
         String body = ClusterJson.joinRequest(new JoinRequest(
-                path.memberId(),
+                paths.memberId(),
                 addresses.application(),
                 addresses.heartbeat(),
                 addresses.heartbeatAddress(),
@@ -131,7 +131,7 @@ final class JoinCalls {
                 addresses.keep() ? true : null,
                 role == Candidacy.Role.LEADS_WHEN_READY ? false : null,
                 role == Candidacy.Role.STANDS_BY ? true : null));
-        return NodeRequest.write("POST", path.join(), join.key(), body);
+        return NodeRequest.write("POST", paths.join(), join.key(), body);
     }
 
     private Map<String, @Nullable String> metadata(long epochSeconds) {
@@ -139,7 +139,7 @@ final class JoinCalls {
         int bytes = metadata.entrySet().stream()
                 .mapToInt(one -> (one.getKey() + one.getValue()).getBytes(StandardCharsets.UTF_8).length)
                 .sum();
-        if (board.settings().isPod()
+        if (state.settings().isPod()
                 && metadata.size() < Limits.METADATA_ENTRIES
                 && bytes <= Limits.METADATA_BYTES - MAX_ASKED_BYTES) {
             all.put(PodRun.ASKED, Long.toString(epochSeconds));

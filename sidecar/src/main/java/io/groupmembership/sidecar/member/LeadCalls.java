@@ -5,8 +5,8 @@ import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.Repeated;
+import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.RequestRetrier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,36 +15,36 @@ import java.util.UUID;
 
 /** Sends the requests that let the next member lead: those of the {@link Candidacy}, and late goodbyes. */
 final class LeadCalls {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeList nodes;
-    private final GroupPath path;
-    private final StatusBoard board;
+    private final MemberPaths paths;
+    private final LockedAgentState state;
     private final UUID keyPrefix = UUID.randomUUID();
 
-    LeadCalls(NodeList nodes, GroupPath path, StatusBoard board) {
+    LeadCalls(NodeList nodes, MemberPaths paths, LockedAgentState state) {
         this.nodes = nodes;
-        this.path = path;
-        this.board = board;
+        this.paths = paths;
+        this.state = state;
     }
 
     void sendNext() throws InterruptedException {
-        board.await(agent -> agent.life()
-                        .lead()
+        state.await(agent -> agent.lifecycle()
+                        .leadRequests()
                         .next()
                         .<Runnable>map(request -> () -> send(request))
-                        .or(() -> agent.goodbyes().next().map(promised -> () -> sayGoodbye(promised))))
+                        .or(() -> agent.leaseRelease().next().map(promise -> () -> releaseLease(promise))))
                 .run();
     }
 
-    private void sayGoodbye(LateGoodbyes.Promised promised) {
-        Optional<String> failure = new LateGoodbyeCall(nodes, path).send(promised);
-        board.tell(agent -> agent.goodbyes().answered(failure));
+    private void releaseLease(LeaseRelease.PromiseRecord promise) {
+        Optional<String> failure = new LeaseReleaseCall(nodes, paths).send(promise);
+        state.update(agent -> agent.leaseRelease().onResponse(failure));
     }
 
-    private void send(Repeated.Request<Step> request) {
-        Optional<String> failure = send(nodes.current(), path.membership(request.incarnation()), request.content());
-        board.tell(agent -> agent.life().lead().answered(failure));
+    private void send(RequestRetrier.Request<Step> request) {
+        Optional<String> failure = send(nodes.current(), paths.membership(request.incarnation()), request.content());
+        state.update(agent -> agent.lifecycle().leadRequests().onResponse(failure));
     }
 
     private Optional<String> send(ServerUrl node, String member, Step step) {
@@ -60,13 +60,13 @@ final class LeadCalls {
             }
             return Optional.empty();
         } catch (IOException e) {
-            nodes.failed(node);
+            nodes.onFailure(node);
             String what = switch (step) {
                 case Step.GiveUp _ -> "give up the lead";
                 case Step.Report _ -> "report the check";
                 default -> "ask for the lead";
             };
-            return Optional.of("can't " + what + ": " + node + ": " + ErrorLines.describe(e));
+            return Optional.of("can't " + what + ": " + node + ": " + ErrorLog.describe(e));
         }
     }
 
@@ -85,11 +85,11 @@ final class LeadCalls {
     }
 
     private int status(ServerUrl node, NodeRequest request) throws IOException {
-        try (HttpCall call = nodes.repeatableCall(node)) {
+        try (HttpCall call = nodes.idempotentCall(node)) {
             call.send(
                     request,
-                    CONNECT_LIMIT,
-                    board.apply(agent -> agent.life().lead().timeout()));
+                    CONNECT_TIMEOUT,
+                    state.apply(agent -> agent.lifecycle().leadRequests().timeout()));
             if (call.status() >= 500) {
                 throw new IOException(call.problem().detail());
             }

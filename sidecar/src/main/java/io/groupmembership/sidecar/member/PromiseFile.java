@@ -1,6 +1,6 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
+import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,22 +26,22 @@ public final class PromiseFile {
     }
 
     /** Empty if nothing was recorded. */
-    public static Optional<Promised> read(InputStream record) throws IOException {
+    public static Optional<PromiseRecord> read(InputStream record) throws IOException {
         return parse(record.readNBytes(BYTES));
     }
 
-    Optional<Promised> read() throws IOException {
+    Optional<PromiseRecord> read() throws IOException {
         byte[] bytes = new byte[BYTES];
         return file.read(bytes) == BYTES ? parse(bytes) : Optional.empty();
     }
 
-    private static Optional<Promised> parse(byte[] record) {
+    private static Optional<PromiseRecord> parse(byte[] record) {
         if (record.length < BYTES) {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(record).position(OFFSET);
         return Optional.of(
-                new Promised(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
+                new PromiseRecord(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
     }
 
     /** False if another agent lives and has it. The lock lasts until this process ends. */
@@ -50,14 +50,14 @@ public final class PromiseFile {
     }
 
     /** The file is in memory, so this does not wait. One write replaces the record, so a kill can't tear it. */
-    public void write(Promised promised) throws IOException {
+    public void write(PromiseRecord promise) throws IOException {
         file.seek(OFFSET);
         file.write(ByteBuffer.allocate(BYTES - OFFSET)
-                .putLong(promised.instance().getMostSignificantBits())
-                .putLong(promised.instance().getLeastSignificantBits())
-                .putLong(promised.incarnation())
-                .putLong(promised.untilNanos())
-                .putLong(promised.grantedUntilNanos())
+                .putLong(promise.instance().getMostSignificantBits())
+                .putLong(promise.instance().getLeastSignificantBits())
+                .putLong(promise.incarnation())
+                .putLong(promise.untilNanos())
+                .putLong(promise.grantedUntilNanos())
                 .array());
     }
 }

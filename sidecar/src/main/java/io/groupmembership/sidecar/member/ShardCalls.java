@@ -5,8 +5,8 @@ import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.ShardJson;
-import io.groupmembership.sidecar.rules.OwnShards;
-import io.groupmembership.sidecar.rules.Repeated;
+import io.groupmembership.sidecar.rules.MemberShards;
+import io.groupmembership.sidecar.rules.RequestRetrier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,45 +15,45 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects {@link OwnShards} to the nodes, once the application has asked for shards. One thread sends the member's
+ * Connects {@link MemberShards} to the nodes, once the application has asked for shards. One thread sends the member's
  * reports, and another reads its lists from older nodes.
  *
  * <p>The stream stays with the node that the agent uses for everything else, because the other stream finds out
  * sooner if that node is frozen.
  */
 final class ShardCalls implements AutoCloseable {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration HEAD_LIMIT = Duration.ofSeconds(10);
+    private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
     /** Nodes send something every five seconds. */
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(12);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(12);
 
     private final NodeList nodes;
-    private final GroupPath path;
-    private final StatusBoard board;
-    private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    private final MemberPaths paths;
+    private final LockedAgentState state;
+    private final List<WorkerThread> workers = new CopyOnWriteArrayList<>();
     private volatile @Nullable HttpCall stream;
 
-    ShardCalls(NodeList nodes, GroupPath path, StatusBoard board) {
+    ShardCalls(NodeList nodes, MemberPaths paths, LockedAgentState state) {
         this.nodes = nodes;
-        this.path = path;
-        this.board = board;
-        board.tell(agent -> agent.shards().whenFirstAsked(this::start));
+        this.paths = paths;
+        this.state = state;
+        state.update(agent -> agent.shards().onFirstRequest(this::start));
     }
 
     private void start() {
-        workers.add(new Worker("shard lists", this::readLists));
-        workers.add(new Worker("shard reports", this::sendReport));
+        workers.add(new WorkerThread("shard lists", this::readLists));
+        workers.add(new WorkerThread("shard reports", this::sendReport));
     }
 
     private void readLists() throws InterruptedException {
-        long incarnation = board.await(agent -> agent.shards().nextStream());
+        long incarnation = state.await(agent -> agent.shards().nextStream());
         HttpCall call = nodes.call(nodes.current());
         stream = call;
-        board.tell(agent -> agent.shards().lane().abortsBy(() -> HttpCall.abort(call)));
+        state.update(agent -> agent.shards().slot().setAbortAction(() -> HttpCall.abort(call)));
         Optional<String> failure = read(call, incarnation);
-        if (board.apply(agent -> agent.shards().streamEnded(failure, hasMoved(call)))) {
-            nodes.failed(call.node());
+        if (state.apply(agent -> agent.shards().onStreamEnded(failure, hasMoved(call)))) {
+            nodes.onFailure(call.node());
         }
     }
 
@@ -63,16 +63,16 @@ final class ShardCalls implements AutoCloseable {
 
     private Optional<String> read(HttpCall call, long incarnation) {
         try (call) {
-            call.send(NodeRequest.watch(path.shards(incarnation), null), CONNECT_LIMIT, HEAD_LIMIT);
+            call.send(NodeRequest.watch(paths.shards(incarnation), null), CONNECT_TIMEOUT, HEAD_TIMEOUT);
             expect(call, 200);
             call.readEvents(
-                    SILENCE_LIMIT,
+                    SILENCE_TIMEOUT,
                     () -> {},
                     (_, data) -> ShardJson.list(data),
-                    list -> board.apply(agent -> agent.shards().listed(incarnation, list)));
+                    list -> state.apply(agent -> agent.shards().onList(incarnation, list)));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(ErrorLines.describe(call, e));
+            return Optional.of(ErrorLog.describe(call, e));
         }
     }
 
@@ -85,7 +85,7 @@ final class ShardCalls implements AutoCloseable {
     }
 
     private void sendReport() throws InterruptedException {
-        Repeated.Request<OwnShards.Report> report = board.await(agent -> {
+        RequestRetrier.Request<MemberShards.Report> report = state.await(agent -> {
             HttpCall call = stream;
             if (call != null && hasMoved(call)) {
                 HttpCall.abort(call);
@@ -93,27 +93,27 @@ final class ShardCalls implements AutoCloseable {
             return agent.shards().reports().next();
         });
         Optional<String> failure = send(report);
-        board.tell(agent -> agent.shards().reports().answered(failure));
+        state.update(agent -> agent.shards().reports().onResponse(failure));
     }
 
-    private Optional<String> send(Repeated.Request<OwnShards.Report> report) {
+    private Optional<String> send(RequestRetrier.Request<MemberShards.Report> report) {
         String body = ShardJson.report(report.content());
-        HttpCall call = nodes.repeatableCall(nodes.current());
+        HttpCall call = nodes.idempotentCall(nodes.current());
         try (call) {
             call.send(
-                    new NodeRequest("POST", path.shards(report.incarnation()), List.of(), body),
-                    CONNECT_LIMIT,
-                    board.apply(agent -> agent.shards().reports().timeout()));
+                    new NodeRequest("POST", paths.shards(report.incarnation()), List.of(), body),
+                    CONNECT_TIMEOUT,
+                    state.apply(agent -> agent.shards().reports().timeout()));
             expect(call, 204);
             return Optional.empty();
         } catch (IOException e) {
-            nodes.failed(call.node());
-            return Optional.of("can't ask for shards, or release them: " + ErrorLines.describe(call, e));
+            nodes.onFailure(call.node());
+            return Optional.of("can't ask for shards, or release them: " + ErrorLog.describe(call, e));
         }
     }
 
     @Override
     public void close() {
-        workers.forEach(Worker::close);
+        workers.forEach(WorkerThread::close);
     }
 }

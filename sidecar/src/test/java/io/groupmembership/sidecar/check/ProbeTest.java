@@ -15,8 +15,8 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
-import io.groupmembership.sidecar.command.Child;
-import io.groupmembership.sidecar.member.ErrorLines;
+import io.groupmembership.sidecar.command.ChildProcesses;
+import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
@@ -54,7 +54,7 @@ class ProbeTest {
 
     @BeforeAll
     static void findTheLauncher() {
-        assertThat(Child.prepare()).isEmpty();
+        assertThat(ChildProcesses.prepare()).isEmpty();
     }
 
     @AfterEach
@@ -76,8 +76,8 @@ class ProbeTest {
         return new HostPort("127.0.0.1", server.getAddress().getPort());
     }
 
-    private static void run(Target target, Duration limit) throws Exception {
-        Probe.of(target, Map.of("GM_GROUP", "jobs"), new ErrorLines(_ -> {})).run(limit);
+    private static void run(Target target, Duration timeout) throws Exception {
+        Probe.of(target, Map.of("GM_GROUP", "jobs"), new ErrorLog(_ -> {})).run(timeout);
     }
 
     @Test
@@ -152,10 +152,10 @@ class ProbeTest {
     void anApplicationThatDoesNotListenIsSilent() throws Exception {
         int port = FreePorts.next();
         ApplicationHeartbeats heartbeats = new ApplicationHeartbeats(HeartbeatMode.TCP, "127.0.0.1:" + port);
-        assertThat(heartbeats.whySilent()).contains("127.0.0.1:" + port + ": Connection refused");
+        assertThat(heartbeats.probe()).contains("127.0.0.1:" + port + ": Connection refused");
 
         try (ServerSocket _ = new ServerSocket(port, 5, InetAddress.getLoopbackAddress())) {
-            assertThat(heartbeats.whySilent()).isEmpty();
+            assertThat(heartbeats.probe()).isEmpty();
         }
     }
 }

@@ -20,7 +20,7 @@ class GroupEventTest {
     @Test
     void aViewTellsUnderWhichIncarnationItListsTheMember() throws IOException {
         assertThat(read(FakeNode.view(4, "b", "a", 17)))
-                .isEqualTo(new GroupEvent(true, 4, "b", 17, null, new GroupEvent.Lead(false, true, 17), false));
+                .isEqualTo(new GroupEvent(true, 4, "b", 17, null, new GroupEvent.MemberEntry(false, true, 17), false));
         assertThat(read(FakeNode.view(4, "b", "c", 17))).isEqualTo(new GroupEvent(true, 4, "b", 0, null, null, false));
     }
 
@@ -40,11 +40,13 @@ class GroupEventTest {
                 {"view":5,"leader":"a","joined":[],"left":[],"amended":[{"memberId":"b","incarnation":18,"ready":false},\
                 {"memberId":"a","incarnation":17,"drained":%s,"ready":%s,"leadOrder":%d}]}""";
         assertThat(read(change.formatted(true, true, 17)))
-                .isEqualTo(new GroupEvent(false, 5, "a", 0, null, new GroupEvent.Lead(true, true, 17), false));
-        assertThat(read(change.formatted(false, false, 0)).lead()).isEqualTo(new GroupEvent.Lead(false, false, 0));
-        assertThat(read(change.formatted(false, true, 20)).lead()).isEqualTo(new GroupEvent.Lead(false, true, 20));
+                .isEqualTo(new GroupEvent(false, 5, "a", 0, null, new GroupEvent.MemberEntry(true, true, 17), false));
+        assertThat(read(change.formatted(false, false, 0)).entry())
+                .isEqualTo(new GroupEvent.MemberEntry(false, false, 0));
+        assertThat(read(change.formatted(false, true, 20)).entry())
+                .isEqualTo(new GroupEvent.MemberEntry(false, true, 20));
         assertThat(read(change.formatted(true, true, 17).replace("\"a\",\"inc", "\"c\",\"inc"))
-                        .lead())
+                        .entry())
                 .isNull();
     }
 
@@ -67,7 +69,8 @@ class GroupEventTest {
         json.append("{\"memberId\":\"a\",\"incarnation\":17}]}");
 
         assertThat(read(json.toString()))
-                .isEqualTo(new GroupEvent(true, 200_000, "m0", 17, null, new GroupEvent.Lead(false, true, 17), false));
+                .isEqualTo(new GroupEvent(
+                        true, 200_000, "m0", 17, null, new GroupEvent.MemberEntry(false, true, 17), false));
     }
 
     @ParameterizedTest

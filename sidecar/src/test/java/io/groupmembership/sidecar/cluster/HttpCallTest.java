@@ -197,7 +197,7 @@ class HttpCallTest {
         Future<?> _ = peerWrites("HTTP/1.1 200 OK\r\n\r\n", true);
         try (HttpCall call = call()) {
             call.send(NodeRequest.get("/x"), LONG, LONG);
-            call.limitEachRead(Duration.ofMinutes(1));
+            call.setReadTimeout(Duration.ofMinutes(1));
             closeWhileReading(call, Thread.currentThread());
             assertThatThrownBy(() -> call.body().read()).isInstanceOf(SocketException.class);
         }

@@ -21,7 +21,7 @@ class NodeListTest {
         for (int agent = 0; agent < 3_000; agent++) {
             NodeList nodes = new NodeList(THREE, NodeTransport.PLAIN, random);
             first.merge(nodes.current(), 1, Integer::sum);
-            nodes.failed(THREE.getFirst());
+            nodes.onFailure(THREE.getFirst());
             afterTheFirstNodeDied.merge(nodes.current(), 1, Integer::sum);
         }
         assertThat(first.values()).hasSize(3).allMatch(count -> count > 900 && count < 1_100);
@@ -34,17 +34,17 @@ class NodeListTest {
     void aFailureThatWasReportedBeforeMovesNothing() {
         NodeList nodes = new NodeList(THREE, NodeTransport.PLAIN, new Random(1));
         ServerUrl failed = nodes.current();
-        nodes.failed(failed);
+        nodes.onFailure(failed);
         ServerUrl next = nodes.current();
-        nodes.failed(failed);
+        nodes.onFailure(failed);
         assertThat(nodes.current()).isEqualTo(next);
-        assertThat(nodes.inTurn()).startsWith(next).containsExactlyInAnyOrderElementsOf(THREE);
+        assertThat(nodes.currentFirst()).startsWith(next).containsExactlyInAnyOrderElementsOf(THREE);
     }
 
     @Test
     void theOnlyNodeIsAskedAgain() {
         NodeList nodes = new NodeList(THREE.subList(0, 1), NodeTransport.PLAIN, new Random(1));
-        nodes.failed(THREE.getFirst());
+        nodes.onFailure(THREE.getFirst());
         assertThat(nodes.current()).isEqualTo(THREE.getFirst());
     }
 }

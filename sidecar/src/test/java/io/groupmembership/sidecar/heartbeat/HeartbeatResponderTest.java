@@ -7,11 +7,11 @@ import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramType;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.ManualClock;
-import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.Fate;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.DatagramResult;
+import io.groupmembership.sidecar.member.AgentStateDriver;
+import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.TestSettings;
-import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.member.WorkerThread;
 import io.groupmembership.sidecar.rules.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,17 +37,17 @@ class HeartbeatResponderTest {
 
     private final ManualClock clock = new ManualClock();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final StatusBoard board =
-            new TestSettings().board(clock, new PrintStream(out, true, StandardCharsets.UTF_8)::println, _ -> {});
-    private final MemberAnswers answers = new MemberAnswers(HASH, clock, board);
+    private final LockedAgentState state =
+            new TestSettings().state(clock, new PrintStream(out, true, StandardCharsets.UTF_8)::println, _ -> {});
+    private final DatagramHandler handler = new DatagramHandler(HASH, clock, state);
     private HeartbeatResponder responder;
-    private Worker watch;
+    private WorkerThread watch;
     private FakeMonitor monitor;
 
     @BeforeEach
     void open() throws IOException {
-        responder = new HeartbeatResponder(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), answers);
-        watch = board.leaseTimer();
+        responder = new HeartbeatResponder(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
+        watch = state.startLeaseTimer();
         monitor = new FakeMonitor(responder.address());
     }
 
@@ -59,12 +59,12 @@ class HeartbeatResponderTest {
     }
 
     private void join(long incarnation) {
-        StatusBoardAccess.member(board, incarnation, 3, "a");
-        board.tell(_ -> answers.adopt(incarnation, Optional.of(FakeMonitor.KEY)));
+        AgentStateDriver.member(state, incarnation, 3, "a");
+        state.update(_ -> handler.adopt(incarnation, Optional.of(FakeMonitor.KEY)));
     }
 
-    private long count(Fate fate) {
-        return answers.counts().of(fate);
+    private long count(DatagramResult result) {
+        return handler.counts().of(result);
     }
 
     private List<String> lines() {
@@ -90,13 +90,13 @@ class HeartbeatResponderTest {
         assertThat(ack.memberSentNanos()).isEqualTo(clock.nanos());
         assertThat(ack.millis()).isZero();
         assertThat(ackOf(17).sequence()).isEqualTo(2);
-        assertThat(board.now().state()).as("a ping extends nothing").isEqualTo(MemberState.JOINING);
+        assertThat(state.snapshot().state()).as("a ping extends nothing").isEqualTo(MemberState.JOINING);
     }
 
     @Test
     void aPingThatOvertakesTheAnswerToTheJoinIsAnsweredAfterIt() throws IOException {
         monitor.ping(17);
-        await().until(() -> count(Fate.STRANGE) == 1);
+        await().until(() -> count(DatagramResult.MISADDRESSED) == 1);
         clock.advance(Duration.ofSeconds(1));
 
         join(17);
@@ -104,10 +104,10 @@ class HeartbeatResponderTest {
         Datagram ack = monitor.receive();
         assertThat(ack.answeredSequence()).isEqualTo(monitor.sequence());
         assertThat(ack.memberSentNanos()).isEqualTo(clock.nanos());
-        assertThat(board.now().state()).isEqualTo(MemberState.JOINING);
+        assertThat(state.snapshot().state()).isEqualTo(MemberState.JOINING);
         monitor.confirm(ack, 12_000);
-        await().until(() -> board.now().state() == MemberState.MEMBER);
-        assertThat(count(Fate.STALE)).as("it is handled only once").isZero();
+        await().until(() -> state.snapshot().state() == MemberState.MEMBER);
+        assertThat(count(DatagramResult.STALE)).as("it is handled only once").isZero();
     }
 
     @Test
@@ -117,12 +117,12 @@ class HeartbeatResponderTest {
         byte[] unsealed = new byte[Datagram.BYTES];
         ping.toSend().get(unsealed);
         monitor.send(unsealed);
-        await().until(() -> count(Fate.STRANGE) == 1);
+        await().until(() -> count(DatagramResult.MISADDRESSED) == 1);
 
         join(17);
 
-        await().until(() -> count(Fate.FORGED) == 1);
-        assertThat(count(Fate.ANSWERED)).isZero();
+        await().until(() -> count(DatagramResult.FORGED) == 1);
+        assertThat(count(DatagramResult.ANSWERED)).isZero();
     }
 
     @Test
@@ -146,8 +146,8 @@ class HeartbeatResponderTest {
         assertThat(again.memberSentNanos()).isEqualTo(clock.nanos());
 
         monitor.confirm(again, 12_000);
-        await().until(() -> board.now().state() == MemberState.MEMBER);
-        assertThat(answers.nanosToRepeat()).isEqualTo(Long.MAX_VALUE);
+        await().until(() -> state.snapshot().state() == MemberState.MEMBER);
+        assertThat(handler.nanosUntilResend()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -156,10 +156,10 @@ class HeartbeatResponderTest {
         Datagram ack = ackOf(17);
         clock.advance(Duration.ofSeconds(2));
         monitor.confirm(ack, 12_000);
-        await().until(() -> board.now().state() == MemberState.MEMBER);
-        assertThat(board.now().leaseEndsNanos())
+        await().until(() -> state.snapshot().state() == MemberState.MEMBER);
+        assertThat(state.snapshot().leaseEndsNanos())
                 .isEqualTo(ack.memberSentNanos() + Duration.ofSeconds(10).toNanos());
-        assertThat(board.now().leaseRemainingMillis()).isEqualTo(8_000);
+        assertThat(state.snapshot().leaseRemainingMillis()).isEqualTo(8_000);
     }
 
     @Test
@@ -169,7 +169,7 @@ class HeartbeatResponderTest {
         Datagram answer = monitor.receive();
         assertThat(answer.type()).isEqualTo(DatagramType.PROBE_ANSWER);
         assertThat(answer.answeredSequence()).isEqualTo(77);
-        assertThat(board.now().state()).isEqualTo(MemberState.JOINING);
+        assertThat(state.snapshot().state()).isEqualTo(MemberState.JOINING);
         assertThat(ackOf(17).sequence()).as("one counter for all answers").isEqualTo(2);
     }
 
@@ -179,13 +179,13 @@ class HeartbeatResponderTest {
         join(17);
         // a timer that slept through this lease in real time would outlast the test
         monitor.confirm(ackOf(17), 600_000);
-        await().until(() -> board.now().state() == MemberState.MEMBER);
+        await().until(() -> state.snapshot().state() == MemberState.MEMBER);
 
         clock.advance(Duration.ofHours(8));
 
         await().until(() -> lines().contains("fenced payments/a incarnation 17"));
         monitor.confirm(ackOf(17), 12_000);
-        await().until(() -> board.now().state() == MemberState.MEMBER);
+        await().until(() -> state.snapshot().state() == MemberState.MEMBER);
         assertThat(lines())
                 .filteredOn(line -> !line.contains("leading"))
                 .containsExactly(
@@ -200,12 +200,12 @@ class HeartbeatResponderTest {
     void aConfirmationOfAnAckFromBeforeASuspensionLiftsNothing() throws IOException {
         join(17);
         monitor.confirm(ackOf(17), 12_000);
-        await().until(() -> board.now().state() == MemberState.MEMBER);
+        await().until(() -> state.snapshot().state() == MemberState.MEMBER);
         Datagram ack = ackOf(17);
         clock.advance(Duration.ofHours(8));
         monitor.confirm(ack, 12_000);
-        await().until(() -> count(Fate.CONFIRMED) == 2);
-        assertThat(board.now().state()).isEqualTo(MemberState.FENCED);
+        await().until(() -> count(DatagramResult.CONFIRMED) == 2);
+        assertThat(state.snapshot().state()).isEqualTo(MemberState.FENCED);
     }
 
     @Test
@@ -217,8 +217,8 @@ class HeartbeatResponderTest {
         other.bePing(1, HASH + 1, 17, FakeMonitor.EPOCH, 9, 9, 0);
         monitor.send(other);
         assertThat(ackOf(17).answeredSequence()).isEqualTo(monitor.sequence());
-        assertThat(count(Fate.STRANGE)).isEqualTo(3);
-        assertThat(count(Fate.ANSWERED)).isEqualTo(1);
+        assertThat(count(DatagramResult.MISADDRESSED)).isEqualTo(3);
+        assertThat(count(DatagramResult.ANSWERED)).isEqualTo(1);
     }
 
     /** Reflection: what a member has sent comes back to it. */
@@ -230,8 +230,8 @@ class HeartbeatResponderTest {
         Datagram probeAnswer = monitor.receive();
         monitor.send(ack);
         monitor.send(probeAnswer);
-        await().until(() -> count(Fate.STRANGE) == 2);
-        assertThat(count(Fate.ANSWERED)).isEqualTo(2);
+        await().until(() -> count(DatagramResult.MISADDRESSED) == 2);
+        assertThat(count(DatagramResult.ANSWERED)).isEqualTo(2);
     }
 
     @Test
@@ -252,11 +252,14 @@ class HeartbeatResponderTest {
                 await().until(() -> refused() == sent);
             }
         }
-        assertThat(count(Fate.ANSWERED)).isEqualTo(1);
+        assertThat(count(DatagramResult.ANSWERED)).isEqualTo(1);
     }
 
     private long refused() {
-        return count(Fate.MALFORMED) + count(Fate.STRANGE) + count(Fate.UNKNOWN_KEY) + count(Fate.FORGED);
+        return count(DatagramResult.MALFORMED)
+                + count(DatagramResult.MISADDRESSED)
+                + count(DatagramResult.UNKNOWN_KEY)
+                + count(DatagramResult.FORGED);
     }
 
     @Test
@@ -276,7 +279,7 @@ class HeartbeatResponderTest {
         monitor.send(Arrays.copyOf(good, 79));
         monitor.send(Arrays.copyOf(good, 81));
         assertThat(monitor.receive().answeredSequence()).isEqualTo(1);
-        await().until(() -> count(Fate.MALFORMED) == 10);
+        await().until(() -> count(DatagramResult.MALFORMED) == 10);
     }
 
     @Test
@@ -287,10 +290,10 @@ class HeartbeatResponderTest {
         monitor.send(ping);
         monitor.receive();
         monitor.send(ping);
-        await().until(() -> count(Fate.STALE) == 1);
+        await().until(() -> count(DatagramResult.STALE) == 1);
         ping.bePing(1, HASH, 17, FakeMonitor.EPOCH - 1, 9, 9, 0);
         monitor.send(ping);
-        await().until(() -> count(Fate.STALE) == 2);
+        await().until(() -> count(DatagramResult.STALE) == 2);
         ping.bePing(1, HASH, 17, FakeMonitor.EPOCH + 1, 1, 9, 0);
         monitor.send(ping);
         assertThat(monitor.receive().epoch()).isEqualTo(FakeMonitor.EPOCH + 1);
@@ -302,38 +305,38 @@ class HeartbeatResponderTest {
         monitor.use(FakeMonitor.key(2));
         monitor.ping(16);
         monitor.ping(17);
-        await().until(() -> StatusBoardAccess.repeatsJoin(board));
+        await().until(() -> AgentStateDriver.repeatsJoin(state));
         monitor.ping(17);
-        await().until(() -> count(Fate.UNKNOWN_KEY) == 2);
-        assertThat(StatusBoardAccess.repeatsJoin(board)).isFalse();
+        await().until(() -> count(DatagramResult.UNKNOWN_KEY) == 2);
+        assertThat(AgentStateDriver.repeatsJoin(state)).isFalse();
         clock.advance(Duration.ofSeconds(5));
         monitor.ping(17);
-        await().until(() -> StatusBoardAccess.repeatsJoin(board));
+        await().until(() -> AgentStateDriver.repeatsJoin(state));
 
-        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.key(2))));
+        state.update(_ -> handler.adopt(17, Optional.of(FakeMonitor.key(2))));
         assertThat(ackOf(17).keyId()).isEqualTo(2);
         monitor.use(FakeMonitor.KEY);
         assertThat(ackOf(17).keyId()).as("the one before serves too").isEqualTo(1);
-        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.key(3))));
+        state.update(_ -> handler.adopt(17, Optional.of(FakeMonitor.key(3))));
         monitor.ping(17);
-        await().until(() -> count(Fate.UNKNOWN_KEY) == 4);
+        await().until(() -> count(DatagramResult.UNKNOWN_KEY) == 4);
     }
 
     @Test
     void aNonMemberAnswersNothing() throws IOException {
         monitor.ping(0);
         monitor.ping(17);
-        await().until(() -> count(Fate.STRANGE) == 2);
-        assertThat(count(Fate.ANSWERED)).isZero();
+        await().until(() -> count(DatagramResult.MISADDRESSED) == 2);
+        assertThat(count(DatagramResult.ANSWERED)).isZero();
         join(17);
         assertThat(monitor.receive().incarnation()).isEqualTo(17);
-        board.tell(_ -> answers.end());
+        state.update(_ -> handler.stopAnswering());
         monitor.ping(17);
-        await().until(() -> count(Fate.STRANGE) == 3);
-        board.tell(_ -> answers.adopt(17, Optional.of(FakeMonitor.KEY)));
+        await().until(() -> count(DatagramResult.MISADDRESSED) == 3);
+        state.update(_ -> handler.adopt(17, Optional.of(FakeMonitor.KEY)));
         monitor.ping(17);
-        await().until(() -> count(Fate.STRANGE) == 4);
-        board.tell(_ -> answers.adopt(18, Optional.of(FakeMonitor.KEY)));
+        await().until(() -> count(DatagramResult.MISADDRESSED) == 4);
+        state.update(_ -> handler.adopt(18, Optional.of(FakeMonitor.KEY)));
         assertThat(ackOf(18).sequence()).as("one counter for the whole process").isEqualTo(2);
     }
 }

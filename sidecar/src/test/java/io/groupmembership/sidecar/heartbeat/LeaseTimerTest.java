@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.AgentStateDriver;
+import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.TestSettings;
-import io.groupmembership.sidecar.member.Worker;
+import io.groupmembership.sidecar.member.WorkerThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LeaseTimerTest {
     private final BootClock clock = BootClock.system();
     private final CompletableFuture<Long> fencedNanos = new CompletableFuture<>();
-    private final StatusBoard board = new TestSettings().board(clock, this::take, _ -> {});
+    private final LockedAgentState state = new TestSettings().state(clock, this::take, _ -> {});
 
     private void take(String line) {
         if (line.startsWith("fenced")) {
@@ -26,12 +26,12 @@ class LeaseTimerTest {
 
     @Test
     void theEndOfAnExtendedLeaseIsNoticedAtOnceAndNotBefore() throws Exception {
-        try (Worker _ = board.leaseTimer()) {
-            StatusBoardAccess.member(board, 17, 3, "a");
+        try (WorkerThread _ = state.startLeaseTimer()) {
+            AgentStateDriver.member(state, 17, 3, "a");
             long firstEnd = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(200);
             long end = firstEnd + TimeUnit.MILLISECONDS.toNanos(200);
-            StatusBoardAccess.confirmed(board, 17, firstEnd, DatagramPath.UDP);
-            StatusBoardAccess.confirmed(board, 17, end, DatagramPath.UDP);
+            AgentStateDriver.confirmed(state, 17, firstEnd, DatagramPath.UDP);
+            AgentStateDriver.confirmed(state, 17, end, DatagramPath.UDP);
             long lateNanos = fencedNanos.get(10, TimeUnit.SECONDS) - end;
             assertThat(lateNanos).isBetween(0L, TimeUnit.SECONDS.toNanos(1));
         }

@@ -37,20 +37,20 @@ class HttpListenerTest {
         listener.close();
     }
 
-    private static void serve(HttpListener.Request request, HttpAnswer answer) throws IOException {
+    private static void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
         switch (request.path()) {
             case "/chunks" -> {
-                answer.begin(200, "text/plain");
-                answer.chunk("first".getBytes(StandardCharsets.UTF_8), 5);
-                answer.chunk("second".getBytes(StandardCharsets.UTF_8), 6);
+                response.begin(200, "text/plain");
+                response.chunk("first".getBytes(StandardCharsets.UTF_8), 5);
+                response.chunk("second".getBytes(StandardCharsets.UTF_8), 6);
             }
             case "/broken" -> {
-                answer.begin(200, "text/plain");
-                answer.chunk("first".getBytes(StandardCharsets.UTF_8), 5);
+                response.begin(200, "text/plain");
+                response.chunk("first".getBytes(StandardCharsets.UTF_8), 5);
                 throw new IOException("the node is gone");
             }
             default ->
-                answer.send(
+                response.send(
                         200,
                         "text/plain",
                         request.method() + " " + request.path() + " "
@@ -115,7 +115,7 @@ class HttpListenerTest {
 
     @Test
     void aHeadThatIsTooLongIsRefused() throws IOException {
-        String sent = "GET /a HTTP/1.1\r\nX: " + "x".repeat(HttpListener.LONGEST_HEAD);
+        String sent = "GET /a HTTP/1.1\r\nX: " + "x".repeat(HttpListener.MAX_HEAD_BYTES);
         try (Socket client = connect()) {
             client.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
             assertThat(rest(client)).startsWith("HTTP/1.1 431");

@@ -10,9 +10,9 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.cluster.NodeList;
-import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.AgentStateDriver;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.MemberPaths;
 import io.groupmembership.sidecar.member.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,8 +38,8 @@ class LeaseOfAnApplicationTest {
     /** Whether the agent's time is before the start of this process. */
     private volatile boolean isEarly;
 
-    private final StatusBoard board =
-            new TestSettings().board(() -> isEarly ? 1 : BootClock.system().nanos());
+    private final LockedAgentState state =
+            new TestSettings().state(() -> isEarly ? 1 : BootClock.system().nanos());
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private FakeNode node;
     private LocalApi api;
@@ -48,12 +48,12 @@ class LeaseOfAnApplicationTest {
     @BeforeEach
     void open(TestInfo test) throws IOException {
         // This must precede the lease's request, because only the agent of a pod reads the start time in it.
-        TestSettings.of(board).isPod = test.getDisplayName().startsWith("inAPod");
+        TestSettings.of(state).isPod = test.getDisplayName().startsWith("inAPod");
         node = new FakeNode();
         api = new LocalApi(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                board,
-                new GroupPath("default", "payments", "a"),
+                state,
+                new MemberPaths("default", "payments", "a"),
                 new NodeList(List.of(node.address()), new Random(1)));
         lease = Lease.of(agent());
     }
@@ -70,13 +70,13 @@ class LeaseOfAnApplicationTest {
     }
 
     private void confirm(Duration term) {
-        StatusBoardAccess.confirmed(board, 17, BootClock.system().nanos() + term.toNanos(), DatagramPath.UDP);
+        AgentStateDriver.confirmed(state, 17, BootClock.system().nanos() + term.toNanos(), DatagramPath.UDP);
     }
 
     @Test
     void itIsValidAsLongAsTheAgentSaysAndNoLongerThoughTheAgentIsGone() {
         assertThat(lease.isValid()).isFalse();
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(3));
         await().until(lease::isValid);
         assertThat(lease.incarnation()).contains(17L);
@@ -88,7 +88,7 @@ class LeaseOfAnApplicationTest {
                 .isTrue();
         // the library may end it slightly sooner, because it allows for the time that the agent's answer took
         await().pollInterval(Duration.ofMillis(1))
-                .until(() -> board.apply(agent -> agent.leaseEnd().isEmpty()));
+                .until(() -> state.apply(agent -> agent.leaseEnd().isEmpty()));
         assertThat(lease.isValid()).isFalse();
         assertThat(lease.incarnation()).isEmpty();
     }
@@ -96,19 +96,19 @@ class LeaseOfAnApplicationTest {
     @Test
     void inAPodTheLeaseOfTheRunBeforeIsNotLentToThisOne() {
         // under the agent's lock, because the lease's first request replaces the instance, and may arrive at any time
-        UUID instance = board.apply(agent -> {
+        UUID instance = state.apply(agent -> {
             isEarly = true;
-            StatusBoardAccess.member(board, 17, 3, "a");
+            AgentStateDriver.member(state, 17, 3, "a");
             isEarly = false;
-            return agent.now().instance();
+            return agent.snapshot().instance();
         });
         confirm(Duration.ofSeconds(60));
-        await().until(() -> !board.now().instance().equals(instance));
+        await().until(() -> !state.snapshot().instance().equals(instance));
         assertThat(lease.isValid()).isFalse();
 
-        StatusBoardAccess.member(board, 18, 5, "a");
-        StatusBoardAccess.confirmed(
-                board, 18, board.now().atNanos() + Duration.ofMinutes(1).toNanos(), DatagramPath.UDP);
+        AgentStateDriver.member(state, 18, 5, "a");
+        AgentStateDriver.confirmed(
+                state, 18, state.snapshot().atNanos() + Duration.ofMinutes(1).toNanos(), DatagramPath.UDP);
 
         await().until(lease::isValid);
         assertThat(lease.incarnation()).contains(18L);
@@ -116,7 +116,7 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void aFreshConfirmationIsHeardOf() {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofMillis(1_500));
         await().until(lease::isValid);
         await().until(() -> !lease.isValid());
@@ -126,16 +126,16 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void aRemovedMemberHasNoLease() {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(60));
         await().until(lease::isValid);
-        StatusBoardAccess.removed(board);
+        AgentStateDriver.removed(state);
         await().until(() -> !lease.isValid());
     }
 
     @Test
     void aLeaseThatIsClosedStaysInvalid() {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(60));
         await().until(lease::isValid);
         lease.close();
@@ -146,7 +146,7 @@ class LeaseOfAnApplicationTest {
     /** Replaces the lease with one that has callbacks, and lets the member lead. */
     private void leadWithCallbacks(Duration term, LongConsumer onLoss) {
         // if the first lease's request reached the agent after its closing, it would get a promise that nobody returns
-        StatusBoardAccess.member(board, 17, 3, "b");
+        AgentStateDriver.member(state, 17, 3, "b");
         confirm(Duration.ofMinutes(1));
         await().until(lease::isValid);
         lease.close();
@@ -170,13 +170,13 @@ class LeaseOfAnApplicationTest {
     }
 
     private void lead(Duration term) {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(term);
         await().until(() -> lease.leadership().isPresent());
     }
 
     private boolean mayHandOver() {
-        return StatusBoardAccess.next(board) instanceof Step.GiveUp;
+        return AgentStateDriver.next(state) instanceof Step.GiveUp;
     }
 
     private void assertKeepsWaiting() {
@@ -188,7 +188,7 @@ class LeaseOfAnApplicationTest {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         leadWithCallbacks(Duration.ofMinutes(10), _ -> stopped.join());
 
-        StatusBoardAccess.drained(board, 17);
+        AgentStateDriver.drained(state, 17);
         await().until(() -> calls.size() == 2);
         assertThat(calls).containsExactly("gained 17 Optional[17]", "lost 17 Optional.empty");
         assertKeepsWaiting();
@@ -204,7 +204,7 @@ class LeaseOfAnApplicationTest {
             throw new IllegalStateException("expected by the test");
         });
 
-        StatusBoardAccess.drained(board, 17);
+        AgentStateDriver.drained(state, 17);
         await().until(() -> calls.size() == 2);
         lease.close();
 
@@ -215,7 +215,7 @@ class LeaseOfAnApplicationTest {
     void withoutACallbackOnlyClosingGivesThePromiseBack() {
         lead(Duration.ofMinutes(10));
 
-        StatusBoardAccess.drained(board, 17);
+        AgentStateDriver.drained(state, 17);
         await().until(() -> lease.leadership().isEmpty());
         assertKeepsWaiting();
 
@@ -228,7 +228,7 @@ class LeaseOfAnApplicationTest {
         leadWithCallbacks(Duration.ofMinutes(10), _ -> {});
 
         lease.close();
-        StatusBoardAccess.drained(board, 17);
+        AgentStateDriver.drained(state, 17);
 
         assertThat(calls).endsWith("lost 17 Optional.empty");
         assertThat(mayHandOver()).isTrue();
@@ -250,7 +250,7 @@ class LeaseOfAnApplicationTest {
         lease.drain();
 
         assertThat(lease.leadership()).isEmpty();
-        assertThat(board.now().leads()).isFalse();
+        assertThat(state.snapshot().leads()).isFalse();
         assertThat(mayHandOver()).isFalse();
         lease.undrain();
         assertThat(node.amendments())

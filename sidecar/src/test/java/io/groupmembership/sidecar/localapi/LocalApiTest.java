@@ -14,9 +14,9 @@ import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.member.GroupPath;
-import io.groupmembership.sidecar.member.StatusBoard;
-import io.groupmembership.sidecar.member.StatusBoardAccess;
+import io.groupmembership.sidecar.member.AgentStateDriver;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.MemberPaths;
 import io.groupmembership.sidecar.member.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,9 +39,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class LocalApiTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private final ManualClock clock = new ManualClock();
-    private final StatusBoard board = new TestSettings().board(clock);
+    private final LockedAgentState state = new TestSettings().state(clock);
     private FakeNode node;
     private LocalApi api;
 
@@ -50,8 +50,8 @@ class LocalApiTest {
         node = new FakeNode();
         api = new LocalApi(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                board,
-                new GroupPath("default", "payments", "a"),
+                state,
+                new MemberPaths("default", "payments", "a"),
                 new NodeList(List.of(node.address()), new Random(1)));
     }
 
@@ -63,7 +63,7 @@ class LocalApiTest {
 
     private HttpCall open(NodeRequest request) throws IOException {
         HttpCall call = new HttpCall(new HostPort("127.0.0.1", api.address().getPort()));
-        call.send(request, LIMIT, LIMIT);
+        call.send(request, TIMEOUT, TIMEOUT);
         return call;
     }
 
@@ -75,15 +75,15 @@ class LocalApiTest {
     }
 
     private void confirm(Duration lease) {
-        StatusBoardAccess.confirmed(board, 17, clock.nanos() + lease.toNanos(), DatagramPath.TCP);
+        AgentStateDriver.confirmed(state, 17, clock.nanos() + lease.toNanos(), DatagramPath.TCP);
     }
 
-    private static String selfJson(StatusBoard board, String state, String lease) {
-        return "{\"state\":\"" + state + "\",\"namespace\":\"default\",\"group\":\"payments\",\"memberId\":\"a\","
-                + "\"incarnation\":17,\"view\":3,\"leader\":" + state.equals("member") + "," + lease
+    private static String selfJson(LockedAgentState state, String word, String lease) {
+        return "{\"state\":\"" + word + "\",\"namespace\":\"default\",\"group\":\"payments\",\"memberId\":\"a\","
+                + "\"incarnation\":17,\"view\":3,\"leader\":" + word.equals("member") + "," + lease
                 + ",\"heartbeatPath\":" + (lease.contains("null") ? "null" : "\"tcp\"")
                 + ",\"clock\":\"" + BootClock.system().source().word() + "\",\"instance\":\""
-                + board.now().instance() + "\",\"token\":17}";
+                + state.snapshot().instance() + "\",\"token\":17}";
     }
 
     @Test
@@ -94,20 +94,20 @@ class LocalApiTest {
                                 + "\"incarnation\":null,\"view\":null,\"leader\":false,\"leaseRemainingMillis\":null,"
                                 + "\"leaseEndsBoottimeNanos\":null,");
 
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         String none = "\"leaseRemainingMillis\":null,\"leaseEndsBoottimeNanos\":null";
-        assertThat(get("/v1/self", 200)).isEqualTo(selfJson(board, "joining", none));
+        assertThat(get("/v1/self", 200)).isEqualTo(selfJson(state, "joining", none));
 
         confirm(Duration.ofSeconds(12));
         long ends = clock.nanos() + Duration.ofSeconds(12).toNanos();
         clock.advance(Duration.ofSeconds(2));
         assertThat(get("/v1/self", 200))
                 .isEqualTo(
-                        selfJson(board, "member", "\"leaseRemainingMillis\":10000,\"leaseEndsBoottimeNanos\":" + ends));
+                        selfJson(state, "member", "\"leaseRemainingMillis\":10000,\"leaseEndsBoottimeNanos\":" + ends));
 
         clock.advance(Duration.ofSeconds(10));
         assertThat(get("/v1/self", 200))
-                .isEqualTo(selfJson(board, "fenced", "\"leaseRemainingMillis\":0,\"leaseEndsBoottimeNanos\":" + ends));
+                .isEqualTo(selfJson(state, "fenced", "\"leaseRemainingMillis\":0,\"leaseEndsBoottimeNanos\":" + ends));
     }
 
     private String post(String query, List<String> headers, int expectedStatus) throws IOException {
@@ -120,7 +120,7 @@ class LocalApiTest {
     @Test
     void theApplicationMayAskForNoMoreWork() throws IOException {
         assertThat(post("?drained=true", List.of(), 503)).contains("joining");
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         assertThat(post("", List.of(), 400)).contains("drained is required");
         assertThat(post("?drained=maybe", List.of(), 400)).contains("drained is required");
         post("?drained=true", List.of("Origin: http://example.org"), 403);
@@ -136,7 +136,7 @@ class LocalApiTest {
 
     @Test
     void aNamedReaderIsToldOfEachChangeAndAcknowledgesTheEndOfTheLead() throws IOException {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         try (HttpCall call = open(NodeRequest.get("/v1/self?watch=true&reader=app-1"))) {
             assertThat(call.header("Content-Type")).contains("text/event-stream");
             assertThat(readUntil(call, "\n\n")).startsWith("event: self\ndata: {\"state\":\"joining\"");
@@ -146,32 +146,32 @@ class LocalApiTest {
             confirm(Duration.ofSeconds(13));
             assertThat(readUntil(call, "\n\n")).contains("\"leaseRemainingMillis\":13000");
 
-            StatusBoardAccess.drained(board, 17);
+            AgentStateDriver.drained(state, 17);
             String event = readUntil(call, "\n\n");
             assertThat(event).contains("\"leader\":false");
             String receipt = event.replaceAll("(?s).*\"acknowledge\":\"(\\w+)\".*", "$1");
             post("?reader=app-2&acknowledge=" + receipt, List.of(), 200);
             post("?reader=app-1&acknowledge=17", List.of(), 409);
             post("?reader=app-1&acknowledge=" + receipt, List.of("Origin: http://example.org"), 403);
-            assertThat(StatusBoardAccess.next(board)).isInstanceOf(Step.Wait.class);
+            assertThat(AgentStateDriver.next(state)).isInstanceOf(Step.Wait.class);
 
             post("?reader=app-1&acknowledge=" + receipt, List.of(), 200);
-            assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(17));
+            assertThat(AgentStateDriver.next(state)).isEqualTo(new Step.GiveUp(17));
         }
     }
 
     @Test
     void aPlainAnswerIsAPromiseThatASelfDrainDoesNotEnd() throws IOException {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(12));
         assertThat(get("/v1/self", 200)).contains("\"leader\":true");
 
         post("?drained=true", List.of(), 200);
 
         assertThat(get("/v1/self", 200)).contains("\"leader\":false");
-        assertThat(StatusBoardAccess.next(board)).isInstanceOf(Step.Wait.class);
+        assertThat(AgentStateDriver.next(state)).isInstanceOf(Step.Wait.class);
         clock.advance(Duration.ofSeconds(13));
-        assertThat(StatusBoardAccess.next(board)).isEqualTo(new Step.GiveUp(17));
+        assertThat(AgentStateDriver.next(state)).isEqualTo(new Step.GiveUp(17));
     }
 
     @Test
@@ -180,12 +180,12 @@ class LocalApiTest {
         FutureTask<String> waiting = new FutureTask<>(() -> get("/v1/self?wait=member&timeout=30s", 200));
         Thread.ofVirtual().start(waiting);
 
-        StatusBoardAccess.member(board, 17, 3, "b");
+        AgentStateDriver.member(state, 17, 3, "b");
         confirm(Duration.ofSeconds(12));
 
         assertThat(waiting.get(10, TimeUnit.SECONDS)).contains("\"state\":\"member\"");
         assertThat(get("/v1/self?wait=leader&timeout=0", 503)).contains("does not lead");
-        StatusBoardAccess.member(board, 17, 4, "a");
+        AgentStateDriver.member(state, 17, 4, "a");
         confirm(Duration.ofSeconds(12));
         assertThat(get("/v1/self?wait=leader", 200)).contains("\"leader\":true");
     }
@@ -229,19 +229,19 @@ class LocalApiTest {
 
     @Test
     void aProcessMaySayWhenItWasStarted() throws IOException {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(12));
-        UUID instance = board.now().instance();
+        UUID instance = state.snapshot().instance();
         assertThat(get("/v1/self?started=1", 200)).contains("\"incarnation\":17");
         long now = BootClock.system().nanos();
         assertThat(get("/v1/self?started=" + now, 200))
                 .as("an agent that has started the application itself")
                 .contains("\"incarnation\":17");
 
-        TestSettings.of(board).isPod = true;
+        TestSettings.of(state).isPod = true;
         assertThat(get("/v1/self?started=soon", 200)).contains("\"incarnation\":17");
         assertThat(get("/v1/self?x=1&started=" + now, 200)).contains("\"state\":\"joining\"", "\"incarnation\":null");
-        assertThat(board.now().instance()).isNotEqualTo(instance);
+        assertThat(state.snapshot().instance()).isNotEqualTo(instance);
         get("/v1/self?started=" + (now + Duration.ofHours(1).toNanos()), 400);
     }
 
@@ -249,7 +249,7 @@ class LocalApiTest {
     void readyMeansAMemberWithALeaseAndHealthyMeansAlive() throws IOException {
         get("/healthz", 200);
         assertThat(get("/readyz", 503)).contains("\"status\":503").contains("joining");
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         assertThat(get("/readyz", 503)).contains("joining");
         confirm(Duration.ofSeconds(12));
         get("/readyz", 200);
@@ -257,7 +257,7 @@ class LocalApiTest {
         assertThat(get("/readyz", 503)).contains("fenced");
         confirm(Duration.ofSeconds(12));
         get("/readyz", 200);
-        StatusBoardAccess.removed(board);
+        AgentStateDriver.removed(state);
         assertThat(get("/readyz", 503)).contains("removed");
         get("/healthz", 200);
     }
@@ -277,7 +277,7 @@ class LocalApiTest {
         assertThat(get("/v1/view", 200))
                 .isEqualTo("{\"namespace\":\"default\",\"group\":\"payments\",\"view\":0,\"members\":[]}");
 
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         get("/v1/view", 404);
     }
 
@@ -323,18 +323,18 @@ class LocalApiTest {
 
     @Test
     void aWatchTellsOfTheFenceBetweenTheEventsOfTheNode() throws IOException {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(12));
         try (HttpCall call = open(NodeRequest.watch("/v1/watch", null))) {
             assertThat(readUntil(call, "17}\n\n")).contains("event: member\ndata: {\"incarnation\":17}\n\n");
             clock.advance(Duration.ofSeconds(12));
-            board.tell(_ -> {});
+            state.update(_ -> {});
             assertThat(readUntil(call, "17}\n\n"))
                     .endsWith("\n\nevent: fenced\ndata: {\"incarnation\":17}\n\n".substring(2))
                     .doesNotContain("id:");
             confirm(Duration.ofSeconds(12));
             clock.advance(Duration.ofSeconds(12));
-            board.tell(_ -> {});
+            state.update(_ -> {});
             assertThat(readUntil(call, "event: fenced\n")).contains("event: member\ndata: {\"incarnation\":17}\n\n");
             node.event("view", 5, "{}");
             assertThat(readUntil(call, "data: {}\n\n")).contains("event: view\nid: 5\n");
@@ -344,14 +344,14 @@ class LocalApiTest {
     /** The agent's event has to wait for the end of the node's. */
     @Test
     void anEventOfTheNodeIsNeverBrokenUp() throws IOException {
-        StatusBoardAccess.member(board, 17, 3, "a");
+        AgentStateDriver.member(state, 17, 3, "a");
         confirm(Duration.ofSeconds(12));
         try (HttpCall call = open(NodeRequest.watch("/v1/watch", null))) {
             readUntil(call, "17}\n\n");
             node.raw("event: view\ndata: {\"a\":\n");
             readUntil(call, "{\"a\":\n");
             clock.advance(Duration.ofSeconds(12));
-            board.tell(_ -> {});
+            state.update(_ -> {});
             node.raw("data: 1}\n\n");
             assertThat(readUntil(call, "17}\n\n"))
                     .isEqualTo("data: 1}\n\nevent: fenced\ndata: {\"incarnation\":17}\n\n");

@@ -13,12 +13,12 @@ import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.NodeList;
-import io.groupmembership.sidecar.rules.Commands;
-import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.CommandController;
+import io.groupmembership.sidecar.rules.CommandRun;
+import io.groupmembership.sidecar.rules.LifecycleAction;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Readers;
-import io.groupmembership.sidecar.rules.Run;
-import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,21 +43,21 @@ class LeadTest {
     private static final String GIVE_UP = "{\"lead\":false,\"token\":17}";
 
     private final List<String> said = new CopyOnWriteArrayList<>();
-    private StatusBoard board;
+    private LockedAgentState state;
     private FakeNode node;
     private final TestSettings settings = new TestSettings();
-    private FutureTask<Errand.End> ending;
+    private FutureTask<LifecycleAction.End> ending;
 
     @BeforeEach
     void join(TestInfo test) throws IOException {
         settings.hasCommand = test.getDisplayName().contains("TheCommand");
-        board = settings.board(BootClock.system(), _ -> {}, said::add);
+        state = settings.state(BootClock.system(), _ -> {}, said::add);
         node = new FakeNode().onJoinAdmit(17, 3);
         NodeList nodes = new NodeList(List.of(node.address()), new Random(1));
-        GroupPath path = new GroupPath("default", "payments", "a");
-        Membership membership =
-                new Membership(nodes, path, board, Map.of(), _ -> StatusBoardAccess.ADDRESSES, new Heartbeats() {});
-        ending = new FutureTask<>(membership::live);
+        MemberPaths paths = new MemberPaths("default", "payments", "a");
+        LifecycleLoop membership = new LifecycleLoop(
+                nodes, paths, state, Map.of(), _ -> AgentStateDriver.ADDRESSES, new HeartbeatTarget() {});
+        ending = new FutureTask<>(membership::run);
         Thread.ofVirtual().start(ending);
         await().until(() -> node.watchesSeen().size() == 1);
     }
@@ -73,45 +73,46 @@ class LeadTest {
                 "snapshot",
                 3,
                 FakeNode.view(3, "a", "a", 17).replace("\"memberId\":\"x\"", '"' + PodRun.METADATA + "\":\"app=1\""));
-        await().until(() -> board.apply(agent -> agent.life().isInformed()));
+        await().until(() -> state.apply(agent -> agent.lifecycle().isInformed()));
         confirm(lease);
     }
 
     private void confirm(Duration lease) {
-        StatusBoardAccess.confirmed(board, 17, board.now().atNanos() + lease.toNanos(), DatagramPath.UDP);
+        AgentStateDriver.confirmed(state, 17, state.snapshot().atNanos() + lease.toNanos(), DatagramPath.UDP);
     }
 
     /** A reader that has been told that the member leads. */
-    private Readers.Reader promised(String name) {
-        Readers.Reader reader = board.apply(agent -> agent.readers().open(name, OptionalLong.empty()));
+    private ReaderRegistry.Reader promised(String name) {
+        ReaderRegistry.Reader reader = state.apply(agent -> agent.readers().open(name, OptionalLong.empty()));
         assertThat(answer(reader).self().leads()).isTrue();
         return reader;
     }
 
-    private Readers.Answer answer(Readers.Reader reader) {
-        return board.apply(_ -> reader.answer()).orElseThrow();
+    private ReaderRegistry.Answer answer(ReaderRegistry.Reader reader) {
+        return state.apply(_ -> reader.answer()).orElseThrow();
     }
 
-    private void acknowledge(Readers.Reader reader) {
+    private void acknowledge(ReaderRegistry.Reader reader) {
         long receipt = answer(reader).receipt().orElseThrow();
-        board.tell(agent -> agent.readers().acknowledge("app", receipt));
+        state.update(agent -> agent.readers().acknowledge("app", receipt));
     }
 
     private void commandEnds() {
-        board.tell(agent -> ((Commands.Order.Start) agent.commands().next().orElseThrow())
+        state.update(agent -> ((CommandController.Instruction.Start)
+                        agent.commands().next().orElseThrow())
                 .run()
-                .reported(Run.Status.RUNNING.ended(0, Optional.empty())));
+                .onStatus(CommandRun.Status.RUNNING.ended(0, Optional.empty())));
     }
 
-    private void stop(Duration limit) {
-        board.tell(agent -> agent.life().stop(limit));
+    private void stop(Duration timeout) {
+        state.update(agent -> agent.lifecycle().stop(timeout));
     }
 
     private void drained(long view, boolean drained) {
         node.event("view", view, """
                 {"view":%d,"leader":"a","joined":[],"left":[],"amended":[{"memberId":"a","incarnation":17,"drained":%s,\
                 "ready":true,"leadOrder":17}]}""".formatted(view, drained));
-        await().until(() -> board.now().view() == view);
+        await().until(() -> state.snapshot().view() == view);
     }
 
     private List<String> amendments() {
@@ -129,14 +130,14 @@ class LeadTest {
     @Test
     void changesOfADrainedLeaderDoNotPostponeTheHandover() {
         lead(Duration.ofSeconds(3));
-        long promisedUntil = board.now().atNanos() + Duration.ofSeconds(2).toNanos();
+        long promisedUntil = state.snapshot().atNanos() + Duration.ofSeconds(2).toNanos();
         promised(Promises.UNNAMED);
         drained(4, true);
         confirm(LONG);
         drained(5, true);
 
         await().until(() -> amendments().contains(GIVE_UP));
-        assertThat(board.now().atNanos()).isGreaterThan(promisedUntil);
+        assertThat(state.snapshot().atNanos()).isGreaterThan(promisedUntil);
     }
 
     @Test
@@ -146,17 +147,18 @@ class LeadTest {
         drained(4, true);
 
         await().atMost(Duration.ofSeconds(30)).until(() -> amendments().size() >= 3);
-        assertThat(board.<Duration>apply(agent -> agent.life().lead().timeout()))
+        assertThat(state.<Duration>apply(
+                        agent -> agent.lifecycle().leadRequests().timeout()))
                 .isGreaterThan(Duration.ofSeconds(3));
     }
 
     @Test
     void aRepeatedJoinLosesNeitherAViewNorTheHandover() {
         lead(LONG);
-        Readers.Reader reader = promised("app");
+        ReaderRegistry.Reader reader = promised("app");
         drained(4, true);
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9, FakeMonitor.key(2))));
-        board.tell(agent -> agent.life().askForKey());
+        state.update(agent -> agent.lifecycle().requestKey());
         await().until(() -> node.watchesSeen().size() == 2);
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("4");
         assertThat(amendments()).isEmpty();
@@ -186,11 +188,11 @@ class LeadTest {
     @Test
     void aMemberFollowsItsGroupWhileNoNodeCanDecideOnItsRepeatedJoin() {
         node.onJoin(Answer.of(503, "{}"));
-        board.tell(agent -> agent.life().askForKey());
+        state.update(agent -> agent.lifecycle().requestKey());
 
         await().until(() -> node.watchesSeen().size() == 2);
         lead(LONG);
-        assertThat(board.now().leads()).isTrue();
+        assertThat(state.snapshot().leads()).isTrue();
     }
 
     @Test
@@ -199,9 +201,9 @@ class LeadTest {
         promised("app");
         drained(4, true);
         drained(5, false);
-        assertThat(board.now().leads()).isFalse();
+        assertThat(state.snapshot().leads()).isFalse();
 
-        board.tell(agent -> agent.readers().close("app"));
+        state.update(agent -> agent.readers().close("app"));
 
         await().until(() -> amendments().contains(GIVE_UP));
     }
@@ -241,8 +243,8 @@ class LeadTest {
     void theEndOfTheCommandEndsItsPromises() throws Exception {
         lead(LONG);
         promised(Promises.UNNAMED);
-        Readers.Reader gone = promised("app");
-        board.tell(_ -> gone.disconnected());
+        ReaderRegistry.Reader gone = promised("app");
+        state.update(_ -> gone.onDisconnected());
         commandEnds();
 
         assertThat(goodbyes()).containsExactly("?incarnation=17");
@@ -260,7 +262,7 @@ class LeadTest {
     @Test
     void aReaderThatAcknowledgesLetsTheLeaderLeave() throws Exception {
         lead(LONG);
-        Readers.Reader reader = promised("app");
+        ReaderRegistry.Reader reader = promised("app");
         stop(Duration.ofSeconds(5));
         await().until(() -> answer(reader).receipt().isPresent());
 
@@ -274,7 +276,7 @@ class LeadTest {
         lead(LONG);
         node.raw(": the last sign of life\n\n");
 
-        board.tell(agent -> agent.heardOf(17, 4, 0, Duration.ofMillis(100).toNanos()));
+        state.update(agent -> agent.onHeartbeat(17, 4, 0, Duration.ofMillis(100).toNanos()));
 
         await().until(() -> node.watchesSeen().size() >= 2);
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("3");
@@ -285,7 +287,7 @@ class LeadTest {
                 {"view":5,"incarnation":17,"leads":true,"drained":false,"ready":true,"leadOrder":17,"later":[{}],\
                 "reason":null,"shards":{"position":70,"count":4,"capacity":0,"kept":[],"recalled":[]}}""");
         confirm(LONG);
-        await().until(() -> board.now().leads());
+        await().until(() -> state.snapshot().leads());
     }
 
     @Test
@@ -293,18 +295,18 @@ class LeadTest {
         leadByOwnState();
         node.raw(": the last sign of life\n\n");
 
-        board.tell(agent -> agent.heardOf(17, 9, 70, Duration.ofMillis(10).toNanos()));
-        assertThat(board.now().view()).isEqualTo(9);
+        state.update(agent -> agent.onHeartbeat(17, 9, 70, Duration.ofMillis(10).toNanos()));
+        assertThat(state.snapshot().view()).isEqualTo(9);
         await().during(Duration.ofMillis(300)).until(() -> node.watchesSeen().size() == 1);
 
-        board.tell(agent -> agent.heardOf(17, 9, 71, 0));
+        state.update(agent -> agent.onHeartbeat(17, 9, 71, 0));
         await().until(() -> node.watchesSeen().size() >= 2);
     }
 
     @Test
     void shardsHaveAStreamOfTheirOwnOnlyAtAnOlderNode() {
         leadByOwnState();
-        board.tell(agent -> agent.shards().ask("app", 4, -1, 0, OptionalLong.empty()));
+        state.update(agent -> agent.shards().poll("app", 4, -1, 0, OptionalLong.empty()));
         await().until(() -> !node.amendments().isEmpty());
         assertThat(node.seen("GET")).hasSize(1);
 
@@ -329,9 +331,9 @@ class LeadTest {
         lead(LONG);
         node.onJoinAdmit((1L << 40) + 18, (1L << 40) + 2);
 
-        board.tell(agent -> agent.heardOf(17, (1L << 40) + 1, 0, 0));
+        state.update(agent -> agent.onHeartbeat(17, (1L << 40) + 1, 0, 0));
 
-        await().until(() -> board.now().incarnation() == (1L << 40) + 18);
+        await().until(() -> state.snapshot().incarnation() == (1L << 40) + 18);
         assertThat(node.seen("POST")).extracting(Seen::body).hasSize(2).doesNotHaveDuplicates();
     }
 
@@ -340,15 +342,15 @@ class LeadTest {
         settings.isPod = true;
         node.onJoin(Answer.of(200, FakeNode.joined(17, 3)));
         lead(LONG);
-        long later = board.now().atNanos() + Duration.ofMillis(20).toNanos();
+        long later = state.snapshot().atNanos() + Duration.ofMillis(20).toNanos();
 
-        Self told = StatusBoardAccess.toldTo(board, OptionalLong.of(later));
+        MemberSnapshot told = AgentStateDriver.toldTo(state, OptionalLong.of(later));
 
         assertThat(told.state()).isEqualTo(MemberState.JOINING);
         await().until(() -> node.seen("POST").size() == 2);
         assertThat(node.seen("POST").getLast().body().replaceFirst("\"" + PodRun.ASKED + "\":\"\\d+\"", ""))
                 .as("the same join, so that the nodes check the pod")
                 .isEqualTo(node.seen("POST").getFirst().body());
-        assertThat(board.now().leads()).isTrue();
+        assertThat(state.snapshot().leads()).isTrue();
     }
 }

@@ -6,12 +6,12 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.DeclaredProbe.Kind;
-import io.groupmembership.sidecar.rules.Errand;
-import io.groupmembership.sidecar.rules.Life;
+import io.groupmembership.sidecar.rules.LifecycleAction;
+import io.groupmembership.sidecar.rules.MemberLifecycle;
 import io.groupmembership.sidecar.rules.PodProbes;
-import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ class PodProbesTest {
     private static final Optional<String> PASSES = Optional.empty();
 
     private final ManualClock clock = new ManualClock();
-    private StatusBoard board;
+    private LockedAgentState state;
 
     private static DeclaredProbe probe(Kind kind, int delay, int failures) {
         return new DeclaredProbe(
@@ -53,13 +53,13 @@ class PodProbesTest {
         settings.probes = probes;
         settings.hooks = hooks;
         settings.trial = Optional.of(Duration.ofSeconds(10));
-        settings.whileLeader = Optional.of(new WhileLeader.Options(Duration.ofSeconds(2), false, false, Duration.ZERO));
+        settings.whileLeader =
+                Optional.of(new WhileLeaderController.Options(Duration.ofSeconds(2), false, false, Duration.ZERO));
         settings.stop =
-                new StopMethod(StopMethod.USUAL.signal(), false, Duration.ofSeconds(30), Optional.empty(), false);
-        board = settings.board(clock);
-        StatusBoardAccess.member(board, 17, 3, "b");
-        StatusBoardAccess.confirmed(
-                board, 17, clock.nanos() + Duration.ofDays(1).toNanos(), DatagramPath.UDP);
+                new StopMethod(StopMethod.DEFAULT.signal(), false, Duration.ofSeconds(30), Optional.empty(), false);
+        state = settings.state(clock);
+        AgentStateDriver.member(state, 17, 3, "b");
+        AgentStateDriver.confirmed(state, 17, clock.nanos() + Duration.ofDays(1).toNanos(), DatagramPath.UDP);
         after(3_600);
     }
 
@@ -68,31 +68,32 @@ class PodProbesTest {
     }
 
     private void leads(long view, boolean leads) {
-        StatusBoardAccess.view(board, view, leads, null);
+        AgentStateDriver.view(state, view, leads, null);
         Optional<Kind> _ = due();
     }
 
     /** What the kubelet hears if the application would give this result. */
     private Optional<String> asked(Kind kind, Optional<String> result) {
-        return board.apply(agent -> switch (agent.probes().asked("app", kind).orElseThrow()) {
-            case PodProbes.Pending _ -> throw new AssertionError("the kubelet does not wait");
-            case PodProbes.Verdict verdict -> verdict.failure();
-            case PodProbes.Attempt attempt ->
-                agent.probes().finished(attempt, result).failure();
-        });
+        return state.apply(
+                agent -> switch (agent.probes().onRequest("app", kind).orElseThrow()) {
+                    case PodProbes.Pending _ -> throw new AssertionError("the kubelet does not wait");
+                    case PodProbes.Verdict verdict -> verdict.failure();
+                    case PodProbes.Attempt attempt ->
+                        agent.probes().onResult(attempt, result).failure();
+                });
     }
 
     private Optional<Kind> due() {
-        return board.apply(agent -> agent.probes().due())
+        return state.apply(agent -> agent.probes().nextAttempt())
                 .map(attempt -> attempt.probe().kind());
     }
 
     private boolean isReady() {
-        return board.apply(agent -> agent.application().isPassing());
+        return state.apply(agent -> agent.application().isPassing());
     }
 
     private boolean isPassed() {
-        return board.apply(agent -> agent.trial().isPassed());
+        return state.apply(agent -> agent.trial().pollPassed());
     }
 
     @Test
@@ -100,15 +101,17 @@ class PodProbesTest {
         TestSettings settings = new TestSettings();
         settings.isPod = true;
         settings.launchers = 2;
-        settings.board(clock).tell(agent -> {
-            agent.life().begin(new Life.Links() {});
-            ((Errand.ChooseAddress) agent.life().next().orElseThrow()).joining().chose(StatusBoardAccess.ADDRESSES);
-            Readers.Reader _ = agent.readers().open("first", OptionalLong.of(clock.nanos()));
-            assertThat(agent.life().next()).isEmpty();
+        settings.state(clock).update(agent -> {
+            agent.lifecycle().begin(new MemberLifecycle.Network() {});
+            ((LifecycleAction.ChooseAddress) agent.lifecycle().next().orElseThrow())
+                    .joinStage()
+                    .onAddressChosen(AgentStateDriver.ADDRESSES);
+            ReaderRegistry.Reader _ = agent.readers().open("first", OptionalLong.of(clock.nanos()));
+            assertThat(agent.lifecycle().next()).isEmpty();
 
-            Readers.Reader _ = agent.readers().open("second", OptionalLong.of(clock.nanos()));
+            ReaderRegistry.Reader _ = agent.readers().open("second", OptionalLong.of(clock.nanos()));
 
-            assertThat(agent.life().next()).containsInstanceOf(Errand.Join.class);
+            assertThat(agent.lifecycle().next()).containsInstanceOf(LifecycleAction.Join.class);
         });
     }
 
@@ -119,7 +122,7 @@ class PodProbesTest {
         assertThat(due()).isEmpty();
         assertThat(isReady()).isFalse();
         assertThat(isPassed()).isFalse();
-        assertThat(board.apply(agent -> agent.probes().asked("other", Kind.LIVENESS))
+        assertThat(state.apply(agent -> agent.probes().onRequest("other", Kind.LIVENESS))
                         .isPresent())
                 .isFalse();
     }
@@ -188,21 +191,21 @@ class PodProbesTest {
     @Test
     void aHookRunsOnceAndTheMemberIsReadyUntilItEnds() {
         DeclaredProbe hook = probe(Kind.PRESTOP, 0, 1);
-        Supplier<PodProbes.Step> ask = () -> board.apply(agent -> agent.hooks().asked(hook));
+        Supplier<PodProbes.Step> ask = () -> state.apply(agent -> agent.hooks().onRequest(hook));
         standBy(List.of(probe(Kind.READINESS, 0, 1)), List.of(hook));
         assertThat(ask.get()).as("in a standby").isInstanceOf(PodProbes.Verdict.class);
         leads(4, true);
         asked(Kind.READINESS, PASSES);
-        board.tell(
-                agent -> agent.readers().open("launcher", OptionalLong.empty()).news(true));
+        state.update(
+                agent -> agent.readers().open("launcher", OptionalLong.empty()).nextEvent(true));
 
-        StatusBoardAccess.drained(board, 17);
+        AgentStateDriver.drained(state, 17);
         PodProbes.Attempt attempt = (PodProbes.Attempt) ask.get();
         assertThat(ask.get()).isInstanceOf(PodProbes.Pending.class);
         assertThat(due()).isEmpty();
         assertThat(isReady()).isTrue();
 
-        board.tell(agent -> agent.hooks().finished(attempt, PASSES));
+        state.update(agent -> agent.hooks().onResult(attempt, PASSES));
         assertThat(ask.get()).isInstanceOf(PodProbes.Verdict.class);
         assertThat(due()).isEmpty();
         assertThat(isReady()).isFalse();
@@ -215,14 +218,17 @@ class PodProbesTest {
         after(5);
         asked(Kind.LIVENESS, PASSES);
         asked(Kind.READINESS, wasReady ? PASSES : FAILS);
-        Readers.Reader launcher = board.apply(agent -> agent.readers().open("launcher", OptionalLong.empty()));
-        assertThat(board.apply(_ -> launcher.news(true)).orElseThrow().self().leads())
+        ReaderRegistry.Reader launcher = state.apply(agent -> agent.readers().open("launcher", OptionalLong.empty()));
+        assertThat(state.apply(_ -> launcher.nextEvent(true))
+                        .orElseThrow()
+                        .self()
+                        .leads())
                 .isTrue();
 
-        StatusBoardAccess.drained(board, 17);
+        AgentStateDriver.drained(state, 17);
         assertThat(due()).isEmpty();
 
-        assertThat(board.apply(_ -> launcher.news(true)).orElseThrow().graceEndsNanos())
+        assertThat(state.apply(_ -> launcher.nextEvent(true)).orElseThrow().graceEndsNanos())
                 .hasValue(clock.nanos() + Duration.ofSeconds(30).toNanos());
     }
 

@@ -3,13 +3,13 @@ package io.groupmembership.sidecar.member;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.LeaseClock;
-import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
-import io.groupmembership.sidecar.rules.Health;
-import io.groupmembership.sidecar.rules.OnFence;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.FenceAction;
+import io.groupmembership.sidecar.rules.HealthTracker;
+import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /** Of the member payments/a. A test may change them at any time. */
-public final class TestSettings implements Settings {
+public final class TestSettings implements AgentSettings {
     public volatile HeartbeatMode heartbeat = HeartbeatMode.UDP;
     public volatile boolean isPod;
     public volatile int nodeCount = 1;
@@ -25,10 +25,10 @@ public final class TestSettings implements Settings {
     public volatile boolean waitsWhenReplaced;
     public volatile boolean hasCommand;
     public volatile boolean movesFailing;
-    public volatile OnFence onFence = OnFence.NOTIFY;
-    public volatile Optional<WhileLeader.Options> whileLeader = Optional.empty();
+    public volatile FenceAction onFence = FenceAction.NOTIFY;
+    public volatile Optional<WhileLeaderController.Options> whileLeader = Optional.empty();
     public volatile Optional<Duration> perShard = Optional.empty();
-    public volatile StopMethod stop = StopMethod.USUAL;
+    public volatile StopMethod stop = StopMethod.DEFAULT;
     public volatile List<DeclaredProbe> probes = List.of();
     public volatile List<DeclaredProbe> hooks = List.of();
     public volatile Optional<Duration> trial = Optional.empty();
@@ -40,17 +40,17 @@ public final class TestSettings implements Settings {
         return settings;
     }
 
-    public static TestSettings of(StatusBoard board) {
-        return (TestSettings) board.settings();
+    public static TestSettings of(LockedAgentState state) {
+        return (TestSettings) state.settings();
     }
 
-    public StatusBoard board(LeaseClock clock) {
-        return board(clock, _ -> {}, _ -> {});
+    public LockedAgentState state(LeaseClock clock) {
+        return state(clock, _ -> {}, _ -> {});
     }
 
-    public StatusBoard board(LeaseClock clock, Consumer<String> lines, Consumer<String> errors) {
-        return new StatusBoard(
-                this, new AgentParts(Machine.UNKNOWN, new Random(3)), lines, new ErrorLines(errors), clock);
+    public LockedAgentState state(LeaseClock clock, Consumer<String> lines, Consumer<String> errors) {
+        return new LockedAgentState(
+                this, new RuleFactory(Machine.UNKNOWN, new Random(3)), lines, new ErrorLog(errors), clock);
     }
 
     @Override
@@ -99,12 +99,12 @@ public final class TestSettings implements Settings {
     }
 
     @Override
-    public OnFence onFence() {
+    public FenceAction onFence() {
         return onFence;
     }
 
     @Override
-    public Optional<WhileLeader.Options> whileLeader() {
+    public Optional<WhileLeaderController.Options> whileLeader() {
         return whileLeader;
     }
 
@@ -124,7 +124,7 @@ public final class TestSettings implements Settings {
     }
 
     @Override
-    public Optional<Health.Timing> check() {
+    public Optional<HealthTracker.Timing> check() {
         return Optional.empty();
     }
 

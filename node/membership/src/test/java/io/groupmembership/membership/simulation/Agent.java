@@ -20,19 +20,19 @@ import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
-import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentLog;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Commands;
-import io.groupmembership.sidecar.rules.Jobs;
-import io.groupmembership.sidecar.rules.Joining;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.Life;
+import io.groupmembership.sidecar.rules.ApplicationLease;
+import io.groupmembership.sidecar.rules.CommandController;
+import io.groupmembership.sidecar.rules.GracefulShutdown;
+import io.groupmembership.sidecar.rules.JobLocks;
+import io.groupmembership.sidecar.rules.JoinStage;
+import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.MemberLifecycle;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.OwnLease;
-import io.groupmembership.sidecar.rules.PerShard;
-import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.sidecar.rules.Self;
-import io.groupmembership.sidecar.rules.Shutdown;
+import io.groupmembership.sidecar.rules.PerShardController;
+import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.Signal;
 import io.groupmembership.sidecar.rules.StreamSuspension;
 import java.time.Duration;
@@ -52,7 +52,7 @@ import java.util.regex.Pattern;
  * processes, and {@link AgentCalls} for its connections. Like those threads, it asks the state again only if the version
  * has changed or the time has come.
  */
-class Agent extends Client implements Life.Links, Remarks {
+class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     private static final int MAX_ROUNDS = 200;
     private static final Pattern BACKOFF = Pattern.compile("Joining again in (\\d+) s");
 
@@ -133,11 +133,11 @@ class Agent extends Client implements Life.Links, Remarks {
         }
     }
 
-    private AgentParts parts(Lending lending) {
-        return new AgentParts(Machine.UNKNOWN, new SplittableRandom(number + 4)) {
+    private RuleFactory parts(Lending lending) {
+        return new RuleFactory(Machine.UNKNOWN, new SplittableRandom(number + 4)) {
             @Override
-            protected UUID instance() {
-                return newInstance();
+            protected UUID newInstance() {
+                return Agent.this.newInstance();
             }
 
             @Override
@@ -153,8 +153,8 @@ class Agent extends Client implements Life.Links, Remarks {
             }
 
             @Override
-            protected Duration idlePatience() {
-                return simulation.parts.idleTimeout(super.idlePatience());
+            protected Duration idleStreamTimeout() {
+                return simulation.parts.idleTimeout(super.idleStreamTimeout());
             }
 
             @Override
@@ -173,28 +173,28 @@ class Agent extends Client implements Life.Links, Remarks {
             }
 
             @Override
-            protected OwnLease lease() {
+            protected ApplicationLease lease() {
                 return isCurrent
                         ? rules.ownLease()
-                        : new OwnLease() {
+                        : new ApplicationLease() {
                             @Override
-                            protected void listed(boolean groupOutlasts, boolean isRevoked) {}
+                            protected void onListed(boolean groupOutlasts, boolean isRevoked) {}
                         };
             }
 
             @Override
-            protected LateGoodbyes goodbyes(AgentState agent) {
+            protected LeaseRelease leaseRelease(AgentState agent) {
                 return rules.leaseRelease(agent);
             }
 
             @Override
-            protected Jobs jobs(AgentState agent) {
+            protected JobLocks jobs(AgentState agent) {
                 return rules.jobs(Agent.this, agent);
             }
 
             @Override
-            protected Shutdown shutdown(AgentState agent) {
-                return new Shutdown(agent) {
+            protected GracefulShutdown shutdown(AgentState agent) {
+                return new GracefulShutdown(agent) {
                     @Override
                     public boolean begin() {
                         return (simulation.hasJobs || (isCurrent && !isReleased)) && super.begin();
@@ -229,7 +229,7 @@ class Agent extends Client implements Life.Links, Remarks {
             applications.add(new Application(simulation, this, kind, options.isPod()));
         }
         if (options.perShard().isPresent()) {
-            workers.add(new ShardWorker(simulation, this, PerShard.MAX_SHARDS));
+            workers.add(new ShardWorker(simulation, this, PerShardController.MAX_SHARDS));
         } else if (simulation.hasShards && hasLease() && options.whileLeader().isEmpty()) {
             int capacity = random.nextInt(5) == 0 ? 2 : Limits.SHARDS;
             for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
@@ -247,21 +247,22 @@ class Agent extends Client implements Life.Links, Remarks {
             startApplication();
         }
         if (isCurrent) {
-            state.goodbyes().begin(ofPredecessor(), supervisor::record);
+            state.leaseRelease().begin(ofPredecessor(), supervisor::record);
         }
-        update(agent -> agent.life().begin(this));
+        update(agent -> agent.lifecycle().begin(this));
         if (options.isLeased() && !hasLease()) {
             pretendToHaveALease();
         }
     }
 
-    Optional<LateGoodbyes.Promised> ofPredecessor() {
+    Optional<LeaseRelease.PromiseRecord> ofPredecessor() {
         return Optional.empty();
     }
 
     private void pretendToHaveALease() {
         world.timer(this, world.now() + World.SECOND / 2, this::pretendToHaveALease);
-        update(agent -> agent.confirmed(agent.now().incarnation(), clockNow() + World.SECOND, DatagramPath.UDP));
+        update(agent ->
+                agent.onConfirmation(agent.snapshot().incarnation(), clockNow() + World.SECOND, DatagramPath.UDP));
     }
 
     // ---- the threads
@@ -272,7 +273,7 @@ class Agent extends Client implements Life.Links, Remarks {
             return;
         }
         long version = state.version();
-        state.at(clockNow());
+        state.advanceTo(clockNow());
         input.accept(state);
         if (state.version() != version) {
             settle();
@@ -291,20 +292,20 @@ class Agent extends Client implements Life.Links, Remarks {
                 throw new Violation("busy: the threads of " + name() + " keep waking each other");
             }
             version = state.version();
-            state.at(clockNow());
+            state.advanceTo(clockNow());
             calls.sendWhatIsDue();
             requests.removeIf(BooleanSupplier::getAsBoolean);
-            if (state.check().isDue()) {
+            if (state.healthCheck().startIfDue()) {
                 deliverLocalInput(
                         world.between(World.MILLI, 50 * World.MILLI),
-                        agent -> agent.check().checked(failure()));
+                        agent -> agent.healthCheck().onResult(failure()));
             }
             while (alive && state.commands().next().map(this::execute).isPresent()) {
-                state.at(clockNow());
+                state.advanceTo(clockNow());
                 version = -1;
             }
         }
-        Self self = state.now();
+        MemberSnapshot self = state.snapshot();
         instance = self.instance();
         left = self.state() == MemberState.LEFT;
         wakeAt(Math.max(world.now() + 1, clock.trueTimeOf(clockNow() + state.waitNanos())));
@@ -325,7 +326,7 @@ class Agent extends Client implements Life.Links, Remarks {
     // ---- the output
 
     @Override
-    public void say(String text) {
+    public void warn(String text) {
         BACKOFF.matcher(text)
                 .results()
                 .forEach(match -> backoffEndsNanos = world.now() + Long.parseLong(match.group(1)) * World.SECOND);
@@ -340,8 +341,8 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     @Override
-    public void sayAtTimes(String text) {
-        say(text);
+    public void warnThrottled(String text) {
+        warn(text);
     }
 
     // ---- the membership
@@ -354,12 +355,12 @@ class Agent extends Client implements Life.Links, Remarks {
     }
 
     @Override
-    public void end() {
+    public void stopAnswering() {
         heartbeat.end();
     }
 
     @Override
-    public void repeat(Joining.Request join) {
+    public void repeatJoin(JoinStage.Request join) {
         calls.repeat(join);
     }
 
@@ -396,15 +397,15 @@ class Agent extends Client implements Life.Links, Remarks {
     @Override
     void onPingAnswered(long incarnation, StateHint news, long intervalNanos) {
         update(agent -> {
-            agent.pinged(
+            agent.onPing(
                     incarnation, isReleased ? OwnState.NEEDS_STREAM : news.fingerprint(), intervalNanos, host.pingPath);
-            agent.heardOf(incarnation, news.view(), news.ownPosition(), intervalNanos);
+            agent.onHeartbeat(incarnation, news.view(), news.ownPosition(), intervalNanos);
         });
     }
 
     @Override
     void expectWork() {
-        update(agent -> agent.life().expectWork());
+        update(agent -> agent.lifecycle().expectWork());
     }
 
     @Override
@@ -413,9 +414,9 @@ class Agent extends Client implements Life.Links, Remarks {
             return;
         }
         update(agent -> {
-            agent.heardOf(from.incarnation(), news.view(), news.ownPosition(), 0);
-            agent.application().granted(leaseNanos, from.seat() != SeatHeartbeats.ONLY_SEAT);
-            agent.confirmed(from.incarnation(), clockNow() + heartbeat.leftNanos(clockNow()), DatagramPath.UDP);
+            agent.onHeartbeat(from.incarnation(), news.view(), news.ownPosition(), 0);
+            agent.application().onLeaseGranted(leaseNanos, from.seat() != SeatHeartbeats.ONLY_SEAT);
+            agent.onConfirmation(from.incarnation(), clockNow() + heartbeat.leftNanos(clockNow()), DatagramPath.UDP);
         });
     }
 
@@ -425,7 +426,7 @@ class Agent extends Client implements Life.Links, Remarks {
             return Availability.AVAILABLE;
         }
         update(_ -> {});
-        return simulation.parts.availability(state.availability().now());
+        return simulation.parts.availability(state.availability().current());
     }
 
     @Override
@@ -435,7 +436,7 @@ class Agent extends Client implements Life.Links, Remarks {
 
     @Override
     boolean isStayingOut() {
-        return state.now().leaseEndsNanos() == null;
+        return state.snapshot().leaseEndsNanos() == null;
     }
 
     final boolean hasValidLease() {
@@ -446,17 +447,17 @@ class Agent extends Client implements Life.Links, Remarks {
                         .isPresent();
     }
 
-    boolean wasFencedSince(Self then) {
+    boolean wasFencedSince(MemberSnapshot then) {
         return fencedNanos - then.atNanos() > 0;
     }
 
     boolean knowsThatItLeads() {
-        return hasValidLease() && state.now().leads();
+        return hasValidLease() && state.snapshot().leads();
     }
 
     void repeatJoin() {
         calls.forgetIdleMoves();
-        update(agent -> agent.life().askForKey());
+        update(agent -> agent.lifecycle().requestKey());
     }
 
     void silenceStream() {
@@ -526,12 +527,12 @@ class Agent extends Client implements Life.Links, Remarks {
         return all;
     }
 
-    private Commands.Order execute(Commands.Order order) {
+    private CommandController.Instruction execute(CommandController.Instruction order) {
         switch (order) {
-            case Commands.Order.Start start -> launch(start);
-            case Commands.Order.Exit exit -> {
+            case CommandController.Instruction.Start start -> launch(start);
+            case CommandController.Instruction.Exit exit -> {
                 world.trace(() -> name() + " exits with " + exit.code());
-                if (!state.goodbyes().isLeftToSupervisor()) {
+                if (!state.leaseRelease().isLeftToSupervisor()) {
                     supervisor.die();
                 }
                 die();
@@ -540,19 +541,19 @@ class Agent extends Client implements Life.Links, Remarks {
         return order;
     }
 
-    private void launch(Commands.Order.Start start) {
+    private void launch(CommandController.Instruction.Start start) {
         long token = Long.parseLong(start.variables().getOrDefault("GM_FENCING_TOKEN", "0"));
         LauncherModel launcher = new LauncherModel(
                 simulation,
                 this,
                 options.whileLeader().isPresent() ? token : 0,
-                start.times(),
-                status -> deliverLocalInput(world.delay(), _ -> start.run().reported(status)));
+                start.deadlines(),
+                status -> deliverLocalInput(world.delay(), _ -> start.run().onStatus(status)));
         launchers.add(launcher);
         supervisor.runStarts();
         launcher.whenOver(supervisor::runEnded);
         launcher.whenEnded(() -> launchers.remove(launcher));
-        start.run().started(launcher);
+        start.run().onStarted(launcher);
         if (options.whileLeader().isPresent()) {
             simulation.leadChecks.onToldToLead(launcher);
         } else if (options.perShard().isPresent()) {
@@ -612,6 +613,6 @@ class Agent extends Client implements Life.Links, Remarks {
     @Override
     void leave() {
         wantsMembership = false;
-        deliverLocalInput(0, agent -> agent.commands().signalled(Signal.TERM));
+        deliverLocalInput(0, agent -> agent.commands().onSignal(Signal.TERM));
     }
 }

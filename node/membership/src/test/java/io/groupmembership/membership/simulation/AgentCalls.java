@@ -9,16 +9,16 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.lease.Candidacy.Step;
-import io.groupmembership.sidecar.rules.Addresses;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Errand;
+import io.groupmembership.sidecar.rules.AnnouncedAddresses;
 import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.sidecar.rules.Joining;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.Leaving;
+import io.groupmembership.sidecar.rules.JoinStage;
+import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.LeaveStage;
+import io.groupmembership.sidecar.rules.LifecycleAction;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Repeated;
-import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.RequestRetrier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -98,9 +98,12 @@ final class AgentCalls {
 
     void sendWhatIsDue() {
         AgentState state = agent.state;
-        state.life().next().ifPresent(this::run);
-        state.life().lead().next().ifPresent(request -> sendStep(request.incarnation(), request.content()));
-        state.goodbyes().next().ifPresent(this::sendLeaseRelease);
+        state.lifecycle().next().ifPresent(this::run);
+        state.lifecycle()
+                .leadRequests()
+                .next()
+                .ifPresent(request -> sendStep(request.incarnation(), request.content()));
+        state.leaseRelease().next().ifPresent(this::sendLeaseRelease);
         state.shards().nextStream().ifPresent(this::followLists);
         state.shards().reports().next().ifPresent(report -> {
             world.trace(() -> agent.name() + " sends " + report.content());
@@ -116,16 +119,17 @@ final class AgentCalls {
         });
     }
 
-    private void run(Errand errand) {
+    private void run(LifecycleAction errand) {
         switch (errand) {
-            case Errand.ChooseAddress choose ->
-                agent.deliverLocalInput(0, _ -> choose.joining().chose(new Addresses("", "", "", false)));
-            case Errand.AskApplication _ ->
-                agent.deliverLocalInput(0, state -> state.life().applicationAsked(Optional.empty()));
-            case Errand.Join join -> join(join.joining(), join.request());
-            case Errand.Follow follow -> follow(follow);
-            case Errand.SayGoodbye goodbye -> sendLeave(goodbye);
-            case Errand.End _ -> agent.wantsMembership = false;
+            case LifecycleAction.ChooseAddress choose ->
+                agent.deliverLocalInput(
+                        0, _ -> choose.joinStage().onAddressChosen(new AnnouncedAddresses("", "", "", false)));
+            case LifecycleAction.ProbeApplication _ ->
+                agent.deliverLocalInput(0, state -> state.lifecycle().onApplicationProbed(Optional.empty()));
+            case LifecycleAction.Join join -> join(join.joinStage(), join.request());
+            case LifecycleAction.Watch follow -> follow(follow);
+            case LifecycleAction.Leave goodbye -> sendLeave(goodbye);
+            case LifecycleAction.End _ -> agent.wantsMembership = false;
         }
     }
 
@@ -182,9 +186,9 @@ final class AgentCalls {
         }
     }
 
-    private void send(Repeated<?> repeated, Command command) {
+    private void send(RequestRetrier<?> repeated, Command command) {
         Runnable _ = call(command, repeated.timeout().toNanos(), reply -> {
-            repeated.answered(Optional.of("no answer").filter(_ -> reply.result.isEmpty()));
+            repeated.onResponse(Optional.of("no answer").filter(_ -> reply.result.isEmpty()));
             return reply.result.isEmpty();
         });
         maybeDuplicateLater(() -> deliver(anyNode(), command, _ -> {}));
@@ -201,13 +205,13 @@ final class AgentCalls {
         switch (step) {
             case Step.GiveUp up -> giveUp(incarnation, up.token());
             case Step.Report report ->
-                send(agent.state.life().lead(), amend(incarnation, new Amendment.Ready(report.ready())));
-            default -> send(agent.state.life().lead(), amend(incarnation, new Amendment.Leads(true)));
+                send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Ready(report.ready())));
+            default -> send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Leads(true)));
         }
     }
 
     private void giveUp(long incarnation, long token) {
-        Repeated<Step> lead = agent.state.life().lead();
+        RequestRetrier<Step> lead = agent.state.lifecycle().leadRequests();
         switch (simulation.releases) {
             // without a key, because the nodes forget keys
             case CURRENT -> send(lead, amend(incarnation, new Amendment.GivesUp(token)));
@@ -224,16 +228,20 @@ final class AgentCalls {
                         agent.place, at.place, at, () -> at.oldAgentGivesUp(agent.group, agent.memberId, incarnation));
                 request.run();
                 maybeDuplicateLater(request);
-                agent.deliverLocalInput(REQUEST_NANOS, _ -> lead.answered(Optional.of("no answer")));
+                agent.deliverLocalInput(REQUEST_NANOS, _ -> lead.onResponse(Optional.of("no answer")));
             }
         }
     }
 
     // ---- joining and leaving
 
-    private Command command(Joining.Request join) {
+    private Command command(JoinStage.Request join) {
         Map<String, String> metadata = agent.isPod()
-                ? Map.of(PodRun.POD_UID, agent.memberId, PodRun.ASKED, Long.toString(join.askedNanos() / World.SECOND))
+                ? Map.of(
+                        PodRun.POD_UID,
+                        agent.memberId,
+                        PodRun.ASKED,
+                        Long.toString(join.requestedNanos() / World.SECOND))
                 : Map.of();
         Long replaces = join.replaces();
         return agent.joinOf(
@@ -243,19 +251,18 @@ final class AgentCalls {
                 join.drained() && agent.isCurrent && simulation.parts.joinsDrained());
     }
 
-    void repeat(Joining.Request join) {
+    void repeat(JoinStage.Request join) {
         if (simulation.plan.checksLiveness() && !(node.alive && agent.host.sendsRequests())) {
-            agent.deliverLocalInput(
-                    CONNECT_NANOS, state -> state.podApplication().checked(0));
+            agent.deliverLocalInput(CONNECT_NANOS, state -> state.presence().onCheckResponse(0));
         }
         deliver(
                 node,
                 command(join),
                 reply -> agent.deliverLocalInput(
-                        World.MILLI, state -> state.podApplication().checked(reply.status)));
+                        World.MILLI, state -> state.presence().onCheckResponse(reply.status)));
     }
 
-    private void join(Joining joining, Joining.Request request) {
+    private void join(JoinStage joining, JoinStage.Request request) {
         Command command = command(request);
         if (simulation.plan.checksLiveness()) {
             UUID key = UUID.fromString(request.key());
@@ -263,9 +270,9 @@ final class AgentCalls {
                     command,
                     new CommandRequest.IdempotencyKey(key.getMostSignificantBits(), key.getLeastSignificantBits(), 0));
         }
-        agent.state.life().lane().abortsBy(call(command, JOIN_NANOS, reply -> {
+        agent.state.lifecycle().slot().setAbortAction(call(command, JOIN_NANOS, reply -> {
             if (reply.status == 0) {
-                return joining.unanswered("no answer", reply.wasConnected);
+                return joining.onNoResponse("no answer", reply.wasConnected);
             }
             return switch (reply.result
                     .map(joins -> ((Result.Joins) joins).results().getFirst())
@@ -288,11 +295,11 @@ final class AgentCalls {
         }));
     }
 
-    private void accept(Joining joining, Result.Joined in) {
+    private void accept(JoinStage joining, Result.Joined in) {
         if (simulation.parts.repeatedJoinSkipsViews() && in.incarnation() == agent.heartbeat.incarnation()) {
             skippedView = in.view();
         }
-        joining.accepted(
+        joining.onAccepted(
                 new JoinResponse(
                         agent.group.namespace(),
                         agent.group.name(),
@@ -309,7 +316,7 @@ final class AgentCalls {
                 in.created() || !simulation.parts.lateAnswerNeedsFullView());
     }
 
-    private static boolean refuse(Joining joining, int status, @Nullable Long living) {
+    private static boolean refuse(JoinStage joining, int status, @Nullable Long living) {
         Problem problem = new Problem(
                 Problem.TYPE_PREFIX + (status == FULL ? "too-many-groups" : "unavailable"),
                 "",
@@ -317,14 +324,14 @@ final class AgentCalls {
                 "status " + status,
                 null,
                 living);
-        return joining.refused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
+        return joining.onRefused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
     }
 
-    private void sendLeave(Errand.SayGoodbye errand) {
-        Self self = errand.request().self();
+    private void sendLeave(LifecycleAction.Leave errand) {
+        MemberSnapshot self = errand.request().self();
         OptionalLong incarnation = OptionalLong.of(self.incarnation());
         world.trace(() -> agent.name() + " says " + errand.request().kind());
-        if (errand.request().kind() == Leaving.Kind.LEAVE) {
+        if (errand.request().kind() == LeaveStage.Kind.LEAVE) {
             simulation.stopCommands.onLeave(self.incarnation());
         }
         Command command = switch (errand.request().kind()) {
@@ -335,9 +342,9 @@ final class AgentCalls {
         };
         Runnable _ = call(
                 command,
-                errand.limit().toNanos(),
-                reply -> errand.leaving()
-                        .answered(
+                errand.timeout().toNanos(),
+                reply -> errand.leaveStage()
+                        .onResponse(
                                 reply.result
                                                 .filter(Result.Revoked.class::isInstance)
                                                 .isPresent()
@@ -347,13 +354,13 @@ final class AgentCalls {
         maybeDuplicateLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
-    private void sendLeaseRelease(LateGoodbyes.Promised promised) {
+    private void sendLeaseRelease(LeaseRelease.PromiseRecord promised) {
         Node at = node;
         AtomicBoolean over = new AtomicBoolean();
         Consumer<Optional<String>> finish = failure -> {
             if (!over.getAndSet(true)) {
                 tryAnotherIf(failure.isPresent(), at);
-                agent.update(state -> state.goodbyes().answered(failure));
+                agent.update(state -> state.leaseRelease().onResponse(failure));
             }
         };
         world.timer(agent, world.now() + REQUEST_NANOS, () -> finish.accept(Optional.of("no answer")));
@@ -368,7 +375,7 @@ final class AgentCalls {
 
     /** From the machine of this agent. */
     static void sendLeaseRelease(
-            Simulation simulation, Agent from, Node at, LateGoodbyes.Promised promised, Runnable answer) {
+            Simulation simulation, Agent from, Node at, LeaseRelease.PromiseRecord promised, Runnable answer) {
         simulation.world.trace(() -> "a late goodbye for " + from.memberId + " goes to " + at.name());
         simulation.checks.onLeaseReleased(from, promised.instance());
         simulation.stopCommands.onLeave(promised.incarnation());
@@ -395,7 +402,7 @@ final class AgentCalls {
 
     // ---- the stream
 
-    private void follow(Errand.Follow errand) {
+    private void follow(LifecycleAction.Watch errand) {
         ViewStream opened = new ViewStream(simulation, agent, node, errand);
         stream = opened;
         openedStreams++;
@@ -403,9 +410,9 @@ final class AgentCalls {
         long openedNanos = world.now();
         int before = hastyIdleMoves;
         hastyIdleMoves = 0;
-        agent.state.life().lane().abortsBy(() -> {
-            boolean isHasty = errand.following().isIdle()
-                    && agent.state.now().state() == MemberState.FENCED
+        agent.state.lifecycle().slot().setAbortAction(() -> {
+            boolean isHasty = errand.watch().isIdle()
+                    && agent.state.snapshot().state() == MemberState.FENCED
                     && world.now() - openedNanos < 5 * World.SECOND;
             hastyIdleMoves = isHasty && hastyIdleMoves == 0 ? before + 1 : 0;
             if (hastyIdleMoves > 1) {
@@ -421,13 +428,13 @@ final class AgentCalls {
         }
         GroupEvent seen = event.view() > skippedView || event.leftReason() != null
                 ? event
-                : new GroupEvent(event.full(), event.view(), null, event.listed(), null, null, false);
+                : new GroupEvent(event.full(), event.view(), null, event.listedIncarnation(), null, null, false);
         agent.update(_ -> {
-            from.following.progressed();
+            from.following.onProgress();
 
-            boolean goesOn = from.following.received(seen);
-            if (seen.lead() != null && (goesOn || seen.leftReason() != null)) {
-                agent.wasToldDrained = seen.lead().drained() && (goesOn || agent.wasToldDrained);
+            boolean goesOn = from.following.onEvent(seen);
+            if (seen.entry() != null && (goesOn || seen.leftReason() != null)) {
+                agent.wasToldDrained = seen.entry().drained() && (goesOn || agent.wasToldDrained);
             }
             if (!goesOn) {
                 end(from);
@@ -442,8 +449,8 @@ final class AgentCalls {
     }
 
     private void end(ViewStream ended) {
-        boolean isHasty = ended.wasJustHeard() && agent.state.now().state() == MemberState.FENCED;
-        Long leaseEndsNanos = agent.state.now().leaseEndsNanos();
+        boolean isHasty = ended.wasJustHeard() && agent.state.snapshot().state() == MemberState.FENCED;
+        Long leaseEndsNanos = agent.state.snapshot().leaseEndsNanos();
         hastyMoves = isHasty && Objects.equals(leaseEndsNanos, lastLeaseEndsNanos) ? hastyMoves + 1 : 0;
         lastLeaseEndsNanos = leaseEndsNanos;
         if (hastyMoves > MAX_HASTY_MOVES) {
@@ -451,7 +458,7 @@ final class AgentCalls {
         }
         ended.close();
         stream = null;
-        tryAnotherIf(ended.following.ended(0, Optional.empty()), ended.node);
+        tryAnotherIf(ended.following.onStreamEnded(0, Optional.empty()), ended.node);
     }
 
     /** A repeated join ends the stream too, but not for lack of patience. */
@@ -484,9 +491,9 @@ final class AgentCalls {
 
     private void followLists(long incarnation) {
         listing = incarnation;
-        agent.state.shards().lane().abortsBy(() -> {
+        agent.state.shards().slot().setAbortAction(() -> {
             listing = 0;
-            agent.deliverLocalInput(0, state -> state.shards().streamEnded(Optional.empty(), false));
+            agent.deliverLocalInput(0, state -> state.shards().onStreamEnded(Optional.empty(), false));
         });
         fetchList(incarnation);
     }
@@ -517,6 +524,6 @@ final class AgentCalls {
                         from.place,
                         agent.place,
                         agent,
-                        () -> agent.update(state -> state.shards().listed(incarnation, list))));
+                        () -> agent.update(state -> state.shards().onList(incarnation, list))));
     }
 }

@@ -3,7 +3,7 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -29,11 +29,11 @@ class Application extends Actor implements LeaderProcess {
     private final Simulation simulation;
     private final World world;
     String reader = Promises.UNNAMED;
-    private Readers.@Nullable Reader stream;
+    private ReaderRegistry.@Nullable Reader stream;
     long token;
     long untilNanos;
     private long lastArrivalNanos;
-    private Readers.@Nullable Answer asMember;
+    private ReaderRegistry.@Nullable Answer asMember;
 
     Application(Simulation simulation, Agent agent, Kind kind, boolean isMain) {
         super(agent.place, agent.clock);
@@ -80,10 +80,10 @@ class Application extends Actor implements LeaderProcess {
     }
 
     private void disconnect() {
-        Readers.Reader closed = stream;
+        ReaderRegistry.Reader closed = stream;
         stream = null;
         if (closed != null) {
-            agent.deliverLocalInput(World.MILLI, _ -> closed.disconnected());
+            agent.deliverLocalInput(World.MILLI, _ -> closed.onDisconnected());
         }
     }
 
@@ -128,8 +128,8 @@ class Application extends Actor implements LeaderProcess {
         connect();
     }
 
-    Readers.Work work() {
-        return Readers.Work.UNKNOWN;
+    ReaderRegistry.Work work() {
+        return ReaderRegistry.Work.UNKNOWN;
     }
 
     boolean isConnected() {
@@ -149,10 +149,10 @@ class Application extends Actor implements LeaderProcess {
         int life = generation();
         agent.deliverLocalInput(world.delay(), state -> {
             if (life == generation()) {
-                Readers.Reader opened = state.readers().open(reader, agent.startedNanos(), work());
+                ReaderRegistry.Reader opened = state.readers().open(reader, agent.startedNanos(), work());
                 stream = opened;
                 agent.hold(() -> {
-                    opened.news(isLauncher()).ifPresent(answer -> send(life, answer));
+                    opened.nextEvent(isLauncher()).ifPresent(answer -> send(life, answer));
                     return opened.hasEnded();
                 });
             }
@@ -160,7 +160,7 @@ class Application extends Actor implements LeaderProcess {
     }
 
     /** Answers arrive in order, and only at the process that has asked. */
-    private void send(int life, Readers.Answer answer) {
+    private void send(int life, ReaderRegistry.Answer answer) {
         if (answer.self().leads()
                 && agent.options.role() == Candidacy.Role.LEADS_WHEN_READY
                 && !agent.state.application().isPassing()) {
@@ -175,7 +175,7 @@ class Application extends Actor implements LeaderProcess {
         }
     }
 
-    void receive(Readers.Answer answer) {
+    void receive(ReaderRegistry.Answer answer) {
         if (answer.receipt().isPresent() && kind == Kind.WATCHES_AND_ACKNOWLEDGES) {
             long stopping = token;
             // its callback takes some time, and it acts until that has returned

@@ -6,10 +6,10 @@ import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentLog;
+import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.RuleFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -72,12 +72,12 @@ class CommandMutationTest {
                 }),
                 new LeadMutation("a stream that lags comes before the end of the lease", "output", new Parts() {
                     @Override
-                    AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
-                        return new AgentState(settings, parts, output::say, output, nowNanos) {
+                    AgentState agentState(AgentSettings settings, RuleFactory parts, AgentLog output, long nowNanos) {
+                        return new AgentState(settings, parts, output::warn, output, nowNanos) {
                             @Override
-                            protected void catchUp() {
-                                life().guard();
-                                super.catchUp();
+                            protected void onTick() {
+                                lifecycle().onTick();
+                                super.onTick();
                             }
                         };
                     }

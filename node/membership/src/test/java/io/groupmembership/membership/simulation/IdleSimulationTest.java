@@ -78,9 +78,9 @@ class IdleSimulationTest {
         group.propose(drained.calls.amend(drained.heartbeat.incarnation(), new Command.Amendment.Drained(true)));
 
         assertThat(group.probe(offered, 500)).isEmpty();
-        assertThat(drained.state.life().isSuspended()).isFalse();
-        assertThat(drained.state.life().hint()).contains(HelloHint.IDLE);
-        assertThat(offered.state.life().hint()).isEmpty();
+        assertThat(drained.state.lifecycle().isSuspended()).isFalse();
+        assertThat(drained.state.lifecycle().hint()).contains(HelloHint.IDLE);
+        assertThat(offered.state.lifecycle().hint()).isEmpty();
 
         drained.host.http = group.nextInLine().host.http;
         assertThat(group.probe(drained, 150))
@@ -100,8 +100,8 @@ class IdleSimulationTest {
         removed.host.heartbeatsAreCut = false;
         group.run(5_000);
 
-        assertThat(removed.state.life().isSuspended()).isFalse();
-        assertThat(removed.state.life().hint()).contains(HelloHint.IDLE);
+        assertThat(removed.state.lifecycle().isSuspended()).isFalse();
+        assertThat(removed.state.lifecycle().hint()).contains(HelloHint.IDLE);
     }
 
     @Test
@@ -340,7 +340,7 @@ class IdleSimulationTest {
             agent.host.heartbeatsAreCut = false;
             agent.host.http = Host.Http.WORKS;
             run(withinMillis);
-            assertThat(agent.state.now().state()).isEqualTo(MemberState.MEMBER);
+            assertThat(agent.state.snapshot().state()).isEqualTo(MemberState.MEMBER);
         }
     }
 }

@@ -7,7 +7,7 @@ import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Jobs;
+import io.groupmembership.sidecar.rules.JobLocks;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -46,8 +46,8 @@ class JobSimulationTest {
         return List.of(
                 new LeadMutation("a job is free when its reader's stream breaks", "two workers", new Parts() {
                     @Override
-                    Jobs jobs(Agent agent, AgentState state) {
-                        return new Jobs(state) {
+                    JobLocks jobs(Agent agent, AgentState state) {
+                        return new JobLocks(state) {
                             @Override
                             protected boolean mayStillWork(String reader) {
                                 return super.mayStillWork(reader)

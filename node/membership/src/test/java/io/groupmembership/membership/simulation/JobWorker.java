@@ -1,6 +1,6 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.Readers;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
 import java.util.Optional;
 
 /** One of several processes of an application that share a named job. It may use the whole grace time to stop. */
@@ -16,12 +16,12 @@ final class JobWorker extends Application {
     }
 
     @Override
-    Readers.Work work() {
-        return new Readers.Work(Optional.of("job"), true);
+    ReaderRegistry.Work work() {
+        return new ReaderRegistry.Work(Optional.of("job"), true);
     }
 
     @Override
-    void receive(Readers.Answer answer) {
+    void receive(ReaderRegistry.Answer answer) {
         if (answer.receipt().isPresent() && leadsWith() != 0 && !simulation.isCalm()) {
             stopSlowly(answer);
             return;
@@ -39,7 +39,7 @@ final class JobWorker extends Application {
         }
     }
 
-    private void stopSlowly(Readers.Answer answer) {
+    private void stopSlowly(ReaderRegistry.Answer answer) {
         receipt = answer.receipt().getAsLong();
         Long leaseEndsNanos = answer.self().leaseEndsNanos();
         if (leaseEndsNanos != null) {

@@ -1,7 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.sidecar.rules.Run;
+import io.groupmembership.sidecar.rules.CommandRun;
 import io.groupmembership.sidecar.rules.Signal;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,16 +12,16 @@ import java.util.function.Consumer;
  * One run of a command that knows nothing of leases: it works for as long as one of its processes lives. This class
  * stands for the processes and their launcher, which goes on while the agent is paused or dead.
  */
-final class LauncherModel implements Run.Launcher, LeaderProcess {
+final class LauncherModel implements CommandRun.Launcher, LeaderProcess {
     private final Simulation simulation;
     private final World world;
     private final Agent agent;
     private final long token;
     final long incarnation;
     private final long stopNanos;
-    private final Consumer<Run.Status> reports;
+    private final Consumer<CommandRun.Status> reports;
     private final List<Runnable> whenEnded = new ArrayList<>();
-    private Run.Status status = Run.Status.RUNNING;
+    private CommandRun.Status status = CommandRun.Status.RUNNING;
     private boolean firstProcessLives = true;
     private boolean childLives = true;
     private boolean stopping;
@@ -34,12 +34,17 @@ final class LauncherModel implements Run.Launcher, LeaderProcess {
     long killAtNanos = -1;
 
     /** @param token with which it leads; 0 if it does other work */
-    LauncherModel(Simulation simulation, Agent agent, long token, Run.Times times, Consumer<Run.Status> reports) {
+    LauncherModel(
+            Simulation simulation,
+            Agent agent,
+            long token,
+            CommandRun.Deadlines times,
+            Consumer<CommandRun.Status> reports) {
         this.simulation = simulation;
         this.world = simulation.world;
         this.agent = agent;
         this.token = token;
-        this.incarnation = agent.state.now().incarnation();
+        this.incarnation = agent.state.snapshot().incarnation();
         this.reports = reports;
         stopNanos = times.stopNanos();
         setDeadlines(times.terminateAtNanos(), times.killAtNanos());
@@ -117,7 +122,7 @@ final class LauncherModel implements Run.Launcher, LeaderProcess {
 
     /** The signal is SIGTERM. */
     @Override
-    public void pass(Signal signal) {
+    public void forward(Signal signal) {
         world.after(someShutdown(), this::exit);
     }
 
@@ -147,7 +152,7 @@ final class LauncherModel implements Run.Launcher, LeaderProcess {
         if (terminateAtNanos != 0
                 && agent.isRunning()
                 && !agent.isPod()
-                && agent.state.now().incarnation() == incarnation) {
+                && agent.state.snapshot().incarnation() == incarnation) {
             StopTime time = agent.state.application().stopTime();
             if (agent.state
                     .leaseEnd()
@@ -206,7 +211,7 @@ final class LauncherModel implements Run.Launcher, LeaderProcess {
         }
     }
 
-    private void report(Run.Status latest) {
+    private void report(CommandRun.Status latest) {
         status = latest;
         reports.accept(latest);
     }

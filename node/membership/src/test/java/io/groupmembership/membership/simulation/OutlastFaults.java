@@ -5,7 +5,7 @@ import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -95,10 +95,10 @@ final class OutlastFaults extends Faults {
         int kind = agent.isCurrent && simulation.leadChecks.allHearOfMoves() ? oneOf(5) : 0;
         if (kind == 0) {
             killAllNodes(10 * World.SECOND);
-            Self before = agent.state.now();
+            MemberSnapshot before = agent.state.snapshot();
             world.after(30 * World.SECOND, () -> {
                 if (!agent.knowsThatItLeads()
-                        || agent.state.now().token() != before.token()
+                        || agent.state.snapshot().token() != before.token()
                         || agent.wasFencedSince(before)) {
                     throw new Violation("outage: " + agent.name() + " has not led through it");
                 }

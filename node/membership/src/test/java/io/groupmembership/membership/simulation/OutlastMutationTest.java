@@ -3,9 +3,9 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
-import io.groupmembership.sidecar.rules.OwnLease;
+import io.groupmembership.sidecar.rules.ApplicationLease;
+import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -26,10 +26,10 @@ class OutlastMutationTest {
         });
     }
 
-    private static LeadMutation of(String name, String property, Supplier<OwnLease> lease) {
+    private static LeadMutation of(String name, String property, Supplier<ApplicationLease> lease) {
         return new LeadMutation(name, property, new Parts() {
             @Override
-            OwnLease ownLease() {
+            ApplicationLease ownLease() {
                 return lease.get();
             }
         });
@@ -44,19 +44,19 @@ class OutlastMutationTest {
                 of(SupervisorModel.Mistake.SPEAKS_FOR_A_FROZEN_AGENT, "accuracy"),
                 of(SupervisorModel.Mistake.GOES_BY_THE_NAME, "accuracy"),
                 of(SupervisorModel.Mistake.STAYS_SILENT, "slow"),
-                of("promises have no cap", "slow", () -> new OwnLease() {
+                of("promises have no cap", "slow", () -> new ApplicationLease() {
                     @Override
                     protected long lengthNanos(long stopNanos) {
                         return 60 * World.SECOND;
                     }
                 }),
-                of("a revoked agent goes on", "slow", () -> new OwnLease() {
+                of("a revoked agent goes on", "slow", () -> new ApplicationLease() {
                     @Override
-                    protected void listed(boolean groupOutlasts, boolean isRevoked) {
-                        super.listed(groupOutlasts, false);
+                    protected void onListed(boolean groupOutlasts, boolean isRevoked) {
+                        super.onListed(groupOutlasts, false);
                     }
                 }),
-                of("the lease leaves no time for a renewal", "outage", () -> new OwnLease() {
+                of("the lease leaves no time for a renewal", "outage", () -> new ApplicationLease() {
                     @Override
                     protected long lengthNanos(long stopNanos) {
                         return 4 * World.SECOND;
@@ -64,14 +64,14 @@ class OutlastMutationTest {
                 }),
                 new LeadMutation("the goodbye does not wait for the lease", "accuracy", new Parts() {
                     @Override
-                    LateGoodbyes leaseRelease(AgentState agent) {
-                        return new LateGoodbyes(agent) {
+                    LeaseRelease leaseRelease(AgentState agent) {
+                        return new LeaseRelease(agent) {
                             @Override
-                            protected Promised afterLease() {
-                                return new Promised(
-                                        agent.now().instance(),
-                                        agent.now().incarnation(),
-                                        agent.now().atNanos(),
+                            protected PromiseRecord afterLease() {
+                                return new PromiseRecord(
+                                        agent.snapshot().instance(),
+                                        agent.snapshot().incarnation(),
+                                        agent.snapshot().atNanos(),
                                         0);
                             }
                         };

@@ -27,13 +27,13 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
-import io.groupmembership.sidecar.rules.AgentParts;
+import io.groupmembership.sidecar.rules.AgentLog;
+import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Jobs;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.OwnLease;
-import io.groupmembership.sidecar.rules.Remarks;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.ApplicationLease;
+import io.groupmembership.sidecar.rules.JobLocks;
+import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.StreamSuspension;
 import java.time.Duration;
 import java.util.List;
@@ -142,20 +142,20 @@ class Parts implements SimulatedState.Mutation {
         return new LeadPlanner(transferees);
     }
 
-    AgentState agentState(Settings settings, AgentParts parts, Remarks output, long nowNanos) {
-        return new AgentState(settings, parts, output::say, output, nowNanos);
+    AgentState agentState(AgentSettings settings, RuleFactory parts, AgentLog output, long nowNanos) {
+        return new AgentState(settings, parts, output::warn, output, nowNanos);
     }
 
-    Jobs jobs(Agent agent, AgentState state) {
-        return new Jobs(state);
+    JobLocks jobs(Agent agent, AgentState state) {
+        return new JobLocks(state);
     }
 
-    OwnLease ownLease() {
-        return new OwnLease();
+    ApplicationLease ownLease() {
+        return new ApplicationLease();
     }
 
-    LateGoodbyes leaseRelease(AgentState agent) {
-        return new LateGoodbyes(agent) {};
+    LeaseRelease leaseRelease(AgentState agent) {
+        return new LeaseRelease(agent) {};
     }
 
     SupervisorModel.Mistake supervisorMistake() {

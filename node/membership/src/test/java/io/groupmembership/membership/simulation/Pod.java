@@ -9,9 +9,9 @@ import io.groupmembership.membership.pod.ObservedPod;
 import io.groupmembership.membership.pod.PodRunRules.RunStatus;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
+import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.Self;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +55,7 @@ final class Pod {
     boolean operatorAway;
 
     /** The file in which its sidecars record their promises. */
-    Optional<LateGoodbyes.Promised> record = Optional.empty();
+    Optional<LeaseRelease.PromiseRecord> record = Optional.empty();
 
     /** @param labelled whether it is meant to be a member, and no copy of one that is */
     Pod(Simulation simulation, GroupKey group, String name, PodRules rules, boolean labelled) {
@@ -190,7 +190,7 @@ final class Pod {
         }
     }
 
-    private static Self answerTo(AgentState state, long started) {
+    private static MemberSnapshot answerTo(AgentState state, long started) {
         return state.readers()
                 .open(Promises.UNNAMED, OptionalLong.of(started))
                 .answer()
@@ -210,7 +210,7 @@ final class Pod {
         }
     }
 
-    private void take(Self self) {
+    private void take(MemberSnapshot self) {
         boolean valid = self.state() == MemberState.MEMBER;
         incarnation = valid ? self.incarnation() : 0;
         if (valid) {

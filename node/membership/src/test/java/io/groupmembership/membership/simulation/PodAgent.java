@@ -7,7 +7,7 @@ import io.groupmembership.membership.pod.PodJoinDecision;
 import io.groupmembership.membership.pod.PodLeaveDecision;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
+import io.groupmembership.sidecar.rules.LeaseRelease;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ final class PodAgent extends Agent {
     }
 
     @Override
-    Optional<LateGoodbyes.Promised> ofPredecessor() {
+    Optional<LeaseRelease.PromiseRecord> ofPredecessor() {
         return pod.record;
     }
 

@@ -1,8 +1,8 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.Readers;
-import io.groupmembership.sidecar.rules.Run;
-import io.groupmembership.sidecar.rules.Self;
+import io.groupmembership.sidecar.rules.CommandRun;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The first process of a pod's container, which runs the command while the member leads. It follows {@code pod.c}. */
 final class PodLauncher extends Application {
     private final Simulation simulation;
-    private Readers.@Nullable Answer latest;
+    private ReaderRegistry.@Nullable Answer latest;
     private @Nullable LauncherModel run;
     private long runToken;
     private boolean hasGrace;
@@ -54,7 +54,7 @@ final class PodLauncher extends Application {
     void acknowledgeUnasked() {}
 
     @Override
-    void receive(Readers.Answer answer) {
+    void receive(ReaderRegistry.Answer answer) {
         latest = answer;
         step();
     }
@@ -63,9 +63,9 @@ final class PodLauncher extends Application {
         if (latest == null) {
             return;
         }
-        Self self = latest.self();
+        MemberSnapshot self = latest.self();
         long endNanos = self.leads() ? Objects.requireNonNull(self.leaseEndsNanos()) : 0;
-        Run.Times times = new Run.Times(
+        CommandRun.Deadlines times = new CommandRun.Deadlines(
                 latest.stopTime().terminateAt(endNanos), latest.stopTime().killAt(endNanos), 0);
         if (run != null && run.leadsWith() == 0) {
             run = null;
@@ -87,7 +87,7 @@ final class PodLauncher extends Application {
     }
 
     /** @param answer null if it is about another token */
-    private void follow(LauncherModel running, Readers.@Nullable Answer answer, Run.Times times) {
+    private void follow(LauncherModel running, ReaderRegistry.@Nullable Answer answer, CommandRun.Deadlines times) {
         OptionalLong graceEnds = answer == null ? OptionalLong.empty() : answer.graceEndsNanos();
         if (running.isStopping() || running.terminateAtNanos == 0) {
             graceEnds.stream().filter(_ -> hasGrace).forEach(endNanos -> running.setDeadlines(0, endNanos));

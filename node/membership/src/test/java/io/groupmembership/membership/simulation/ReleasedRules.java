@@ -6,8 +6,8 @@ import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.LateGoodbyes;
-import io.groupmembership.sidecar.rules.OwnLease;
+import io.groupmembership.sidecar.rules.ApplicationLease;
+import io.groupmembership.sidecar.rules.LeaseRelease;
 import java.util.List;
 import java.util.Set;
 
@@ -57,23 +57,23 @@ class ReleasedRules extends Parts {
     }
 
     @Override
-    LateGoodbyes leaseRelease(AgentState agent) {
-        return new LateGoodbyes(agent) {
+    LeaseRelease leaseRelease(AgentState agent) {
+        return new LeaseRelease(agent) {
             @Override
-            protected void granted(long untilNanos) {
+            protected void onLeaseGranted(long untilNanos) {
                 if (!rules.contains(Rule.GIVES_UP_ITS_GOODBYE)) {
-                    super.granted(untilNanos);
+                    super.onLeaseGranted(untilNanos);
                 }
             }
         };
     }
 
     @Override
-    OwnLease ownLease() {
-        return new OwnLease() {
+    ApplicationLease ownLease() {
+        return new ApplicationLease() {
             @Override
-            protected StopTime limit(StopTime wanted) {
-                return rules.contains(Rule.MOVES_DEADLINES_BACK) ? wanted : super.limit(wanted);
+            protected StopTime clampStopTime(StopTime wanted) {
+                return rules.contains(Rule.MOVES_DEADLINES_BACK) ? wanted : super.clampStopTime(wanted);
             }
         };
     }

@@ -2,7 +2,7 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
-import io.groupmembership.sidecar.rules.OwnShards;
+import io.groupmembership.sidecar.rules.MemberShards;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class ShardReader extends ShardWorker {
     private final boolean acknowledges;
     private final Set<Grant> stopping = new HashSet<>();
-    private final Set<OwnShards.Poll> open = new LinkedHashSet<>();
+    private final Set<MemberShards.Poll> open = new LinkedHashSet<>();
     private String reader = "";
     private Ownership.Answer latest = new Ownership.Answer(-1, 0, List.of(), 0);
     private long done;
@@ -51,7 +51,7 @@ final class ShardReader extends ShardWorker {
     void die() {
         super.die();
         stopping.clear();
-        open.forEach(poll -> agent.deliverLocalInput(World.MILLI, _ -> poll.disconnected()));
+        open.forEach(poll -> agent.deliverLocalInput(World.MILLI, _ -> poll.onDisconnected()));
         open.clear();
     }
 
@@ -81,12 +81,12 @@ final class ShardReader extends ShardWorker {
         int life = generation();
         OptionalLong started = agent.startedNanos();
         agent.deliverLocalInput(nanos, state -> {
-            OwnShards.Poll poll = state.shards().ask(name, capacity, after, version, started);
+            MemberShards.Poll poll = state.shards().poll(name, capacity, after, version, started);
             state.shards().reportFailing(name, failing);
             if (life == generation()) {
                 open.add(poll);
             } else {
-                poll.disconnected();
+                poll.onDisconnected();
             }
             agent.hold(() -> {
                 Optional<Ownership.Answer> answer = poll.answer();

@@ -2,11 +2,11 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.StopSignal;
-import io.groupmembership.sidecar.rules.Health;
-import io.groupmembership.sidecar.rules.OnFence;
-import io.groupmembership.sidecar.rules.Settings;
+import io.groupmembership.sidecar.rules.AgentSettings;
+import io.groupmembership.sidecar.rules.FenceAction;
+import io.groupmembership.sidecar.rules.HealthTracker;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeader;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +20,13 @@ record SimulatedAgentOptions(
         int nodeCount,
         HeartbeatMode heartbeat,
         boolean hasCommand,
-        Optional<WhileLeader.Options> whileLeader,
+        Optional<WhileLeaderController.Options> whileLeader,
         Optional<Duration> perShard,
         StopMethod stop,
         Optional<Timing> check)
-        implements Settings {
+        implements AgentSettings {
 
-    record Timing(Duration interval, int failures, Duration start) implements Health.Timing {}
+    record Timing(Duration interval, int failures, Duration start) implements HealthTracker.Timing {}
 
     private static final Timing TIMING = new Timing(Duration.ofSeconds(1), 1, Duration.ofSeconds(1));
 
@@ -53,7 +53,7 @@ record SimulatedAgentOptions(
                 simulation.nodes().size(),
                 client.hasLease() || simulation.parts.leadsWithoutLease() ? HeartbeatMode.UDP : HeartbeatMode.TCP,
                 hasCommand,
-                Optional.of(new WhileLeader.Options(stopTime, false, false, Duration.ZERO))
+                Optional.of(new WhileLeaderController.Options(stopTime, false, false, Duration.ZERO))
                         .filter(_ -> whileLeader),
                 Optional.of(stopTime).filter(_ -> perShard),
                 new StopMethod(
@@ -78,7 +78,7 @@ record SimulatedAgentOptions(
                 simulation.nodes().size(),
                 HeartbeatMode.UDP,
                 !isPod && (hasDeadlines || random.nextBoolean()),
-                Optional.of(new WhileLeader.Options(stopTime, false, false, Duration.ZERO))
+                Optional.of(new WhileLeaderController.Options(stopTime, false, false, Duration.ZERO))
                         .filter(_ -> whileLeader),
                 Optional.of(stopTime).filter(_ -> hasDeadlines && !whileLeader),
                 new StopMethod(
@@ -116,7 +116,7 @@ record SimulatedAgentOptions(
     }
 
     @Override
-    public OnFence onFence() {
-        return OnFence.NOTIFY;
+    public FenceAction onFence() {
+        return FenceAction.NOTIFY;
     }
 }

@@ -1,6 +1,6 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.LateGoodbyes.Promised;
+import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
 import java.util.Optional;
 
 /**
@@ -28,8 +28,8 @@ final class SupervisorModel extends Actor {
     private final Agent agent;
     private final Mistake mistake;
 
-    private Optional<Promised> record = Optional.empty();
-    private Optional<Promised> latest = Optional.empty();
+    private Optional<PromiseRecord> record = Optional.empty();
+    private Optional<PromiseRecord> latest = Optional.empty();
     private int runs;
     private boolean isDelivered;
 
@@ -46,7 +46,7 @@ final class SupervisorModel extends Actor {
         return "the supervisor of " + agent.name();
     }
 
-    void record(Promised promised) {
+    void record(PromiseRecord promised) {
         boolean isFirst =
                 latest.filter(one -> one.instance().equals(promised.instance())).isEmpty();
         if (mistake == Mistake.RECORDS_AFTERWARDS && !isFirst) {
@@ -58,11 +58,11 @@ final class SupervisorModel extends Actor {
     }
 
     /** What the next sidecar of the pod finds. */
-    Optional<Promised> forSuccessor() {
+    Optional<PromiseRecord> forSuccessor() {
         return switch (mistake) {
             case GOES_BY_THE_NAME ->
                 record.or(() -> Optional.of(
-                        new Promised(agent.instance, agent.state.now().incarnation(), agent.clockNow(), 0)));
+                        new PromiseRecord(agent.instance, agent.state.snapshot().incarnation(), agent.clockNow(), 0)));
             case STAYS_SILENT -> Optional.empty();
             default -> record;
         };
@@ -99,7 +99,7 @@ final class SupervisorModel extends Actor {
                         () -> send(promised, 5)));
     }
 
-    private void send(Promised promised, int tries) {
+    private void send(PromiseRecord promised, int tries) {
         Node node = agent.calls.anyNode();
         AgentCalls.sendLeaseRelease(simulation, agent, node, promised, () -> isDelivered = true);
         boolean keepsTrying =

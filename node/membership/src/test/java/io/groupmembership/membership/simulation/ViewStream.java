@@ -5,9 +5,9 @@ import io.groupmembership.membership.ViewChange;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.rules.Errand;
-import io.groupmembership.sidecar.rules.Following;
 import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.LifecycleAction;
+import io.groupmembership.sidecar.rules.WatchStage;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,7 +21,7 @@ final class ViewStream {
     private static final long SILENCE_NANOS = 45 * World.SECOND;
 
     final Node node;
-    final Following following;
+    final WatchStage following;
     final long incarnation;
 
     private final Simulation simulation;
@@ -38,7 +38,7 @@ final class ViewStream {
     private boolean silent;
     private boolean closed;
 
-    ViewStream(Simulation simulation, Agent agent, Node node, Errand.Follow errand) {
+    ViewStream(Simulation simulation, Agent agent, Node node, LifecycleAction.Watch errand) {
         this.simulation = simulation;
         this.world = simulation.world;
         this.openedNanos = world.now();
@@ -48,7 +48,7 @@ final class ViewStream {
         this.instance = errand.instance();
         this.isOwn = instance.isPresent() && !node.sendsWholeViews();
         this.mayHaveOlderMonitor = simulation.nodes().stream().anyMatch(Node::sendsWholeViews);
-        this.following = errand.following();
+        this.following = errand.watch();
         this.position = errand.after().orElse(-1);
     }
 
@@ -138,7 +138,7 @@ final class ViewStream {
             world.timer(node, world.now() + KEEP_ALIVE_NANOS, () -> {
                 if (!closed && !silent) {
                     if (world.reaches(node.place, agent.place)) {
-                        agent.deliverLocalInput(0, _ -> following.progressed());
+                        agent.deliverLocalInput(0, _ -> following.onProgress());
                     }
                     keepAliveLater();
                 }
@@ -226,7 +226,7 @@ final class ViewStream {
                 leader.orElse(null),
                 listed.map(Member::incarnation).orElse(0L),
                 leftReason.orElse(null),
-                own.map(one -> new GroupEvent.Lead(
+                own.map(one -> new GroupEvent.MemberEntry(
                                 one.eligibility().drained(), !one.eligibility().unready(), one.leadOrder()))
                         .orElse(null),
                 own.filter(one -> one.spec().metadata().containsKey(PodRun.METADATA))

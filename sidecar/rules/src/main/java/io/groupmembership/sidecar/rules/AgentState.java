@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One agent: its lease and its lead, and the parts that decide everything else. Each change of state is one line of
  * output.
  *
- * <p>Call {@link #at} before anything else, each time. So nobody is told that the member holds a lease that has ended,
+ * <p>Call {@link #advanceTo} before anything else, each time. So nobody is told that the member holds a lease that has ended,
  * and after a pause {@code fenced} is the first line. Then give it an input, or ask one of its parts what to do next. If
  * there is nothing to do, ask again after a change of the {@link #version}, or after {@link #waitNanos}.
  *
@@ -27,25 +27,25 @@ public class AgentState {
 
     private static final int MAX_RECENT = 16;
 
-    final Settings settings;
-    final AgentParts parts;
-    final Remarks remarks;
-    final Agenda agenda = new Agenda();
+    final AgentSettings settings;
+    final RuleFactory factory;
+    final AgentLog log;
+    final WakeupTimer timer = new WakeupTimer();
 
     private final Consumer<String> lines;
     private final ApplicationState application;
-    private final Readers readers;
-    private final PodApplication podApplication;
-    private final OwnShards shards;
-    private final Life life;
-    private final Commands commands;
-    private final Check check;
+    private final ReaderRegistry readers;
+    private final ApplicationPresence presence;
+    private final MemberShards shards;
+    private final MemberLifecycle lifecycle;
+    private final CommandController commands;
+    private final HealthCheckScheduler healthCheck;
     private final PodProbes probes;
     private final PreStopHooks hooks;
-    private final Trial trial;
-    private final LateGoodbyes goodbyes;
-    private final OwnAvailability availability;
-    private final Shutdown shutdown;
+    private final RolloutTrial trial;
+    private final LeaseRelease leaseRelease;
+    private final AvailabilityReporter availability;
+    private final GracefulShutdown shutdown;
 
     private MemberState state = MemberState.JOINING;
     private final Deque<Change> recent = new ArrayDeque<>(List.of(new Change(0, state, 0)));
@@ -53,14 +53,14 @@ public class AgentState {
     private long incarnation;
 
     /** From the admission to the end of this incarnation, whatever the lease says. */
-    private boolean holds;
+    private boolean isAdmitted;
 
     /** The last incarnation that has left the view. */
-    private long lost;
+    private long lostIncarnation;
 
     private long view;
     private String monitor = "";
-    private OwnLease lease = new OwnLease();
+    private ApplicationLease lease = new ApplicationLease();
 
     /** As last heard. It holds for the next membership too. */
     private boolean drained;
@@ -69,56 +69,57 @@ public class AgentState {
     private Candidacy candidacy = new Candidacy(0, new Promises());
 
     /** The token in the last line about the lead, if that said "leading"; otherwise 0. */
-    private long toldToken;
+    private long printedToken;
 
     @SuppressWarnings("NullAway") // the parts only store this object
-    public AgentState(Settings settings, AgentParts parts, Consumer<String> lines, Remarks remarks, long nowNanos) {
+    public AgentState(
+            AgentSettings settings, RuleFactory factory, Consumer<String> lines, AgentLog log, long nowNanos) {
         this.settings = settings;
-        this.parts = parts;
+        this.factory = factory;
         this.lines = lines;
-        this.remarks = remarks;
-        agenda.begin(nowNanos);
-        instance = parts.instance();
+        this.log = log;
+        timer.advanceTo(nowNanos);
+        instance = factory.newInstance();
         application = new ApplicationState(this);
-        readers = new Readers(this);
-        podApplication = new PodApplication(this);
-        shards = new OwnShards(this);
-        life = new Life(this);
-        commands = Commands.of(this);
-        check = new Check(this);
+        readers = new ReaderRegistry(this);
+        presence = new ApplicationPresence(this);
+        shards = new MemberShards(this);
+        lifecycle = new MemberLifecycle(this);
+        commands = CommandController.of(this);
+        healthCheck = new HealthCheckScheduler(this);
         probes = new PodProbes(this);
         hooks = new PreStopHooks(this);
-        trial = new Trial(this);
-        goodbyes = parts.goodbyes(this);
-        availability = new OwnAvailability(this);
-        shutdown = parts.shutdown(this);
+        trial = new RolloutTrial(this);
+        leaseRelease = factory.leaseRelease(this);
+        availability = new AvailabilityReporter(this);
+        shutdown = factory.shutdown(this);
     }
 
     // ---- time
 
     /** Carries out what the passing of time calls for. */
-    public final void at(long nowNanos) {
-        agenda.begin(nowNanos);
-        catchUp();
+    public final void advanceTo(long nowNanos) {
+        timer.advanceTo(nowNanos);
+        onTick();
     }
 
-    protected void catchUp() {
-        if (leaseEnd().filter(agenda::hasReached).isPresent()) {
-            change(MemberState.FENCED, "");
+    protected void onTick() {
+        if (leaseEnd().filter(timer::isDueElseWake).isPresent()) {
+            changeState(MemberState.FENCED, "");
         }
         renewLease();
-        life.guard();
-        podApplication.guard();
-        shutdown.guard();
+        lifecycle.onTick();
+        presence.onTick();
+        shutdown.onTick();
     }
 
     private void renewLease() {
-        if (lease.renew(agenda, application.leadTimeNanos())) {
+        if (lease.renew(timer, application.stopAheadNanos())) {
             if (state == MemberState.FENCED) {
-                life.leaseRegained();
+                lifecycle.onLeaseRegained();
             }
             if (state != MemberState.MEMBER) {
-                change(MemberState.MEMBER, admission());
+                changeState(MemberState.MEMBER, admission());
             }
             publish();
         }
@@ -126,12 +127,12 @@ public class AgentState {
 
     /** Changes if anybody may have something new to do. */
     public long version() {
-        return agenda.version();
+        return timer.version();
     }
 
-    /** How long the answers given since {@link #at} hold, if there is no input. */
+    /** How long the answers given since {@link #advanceTo} hold, if there is no input. */
     public long waitNanos() {
-        return agenda.waitNanos();
+        return timer.waitNanos();
     }
 
     // ---- the parts
@@ -140,28 +141,28 @@ public class AgentState {
         return application;
     }
 
-    public Readers readers() {
+    public ReaderRegistry readers() {
         return readers;
     }
 
-    public PodApplication podApplication() {
-        return podApplication;
+    public ApplicationPresence presence() {
+        return presence;
     }
 
-    public OwnShards shards() {
+    public MemberShards shards() {
         return shards;
     }
 
-    public Life life() {
-        return life;
+    public MemberLifecycle lifecycle() {
+        return lifecycle;
     }
 
-    public Commands commands() {
+    public CommandController commands() {
         return commands;
     }
 
-    public Check check() {
-        return check;
+    public HealthCheckScheduler healthCheck() {
+        return healthCheck;
     }
 
     public PodProbes probes() {
@@ -172,19 +173,19 @@ public class AgentState {
         return hooks;
     }
 
-    public Trial trial() {
+    public RolloutTrial trial() {
         return trial;
     }
 
-    public LateGoodbyes goodbyes() {
-        return goodbyes;
+    public LeaseRelease leaseRelease() {
+        return leaseRelease;
     }
 
-    public OwnAvailability availability() {
+    public AvailabilityReporter availability() {
         return availability;
     }
 
-    public Shutdown shutdown() {
+    public GracefulShutdown shutdown() {
         return shutdown;
     }
 
@@ -196,8 +197,8 @@ public class AgentState {
     // ---- the state
 
     /** For the agent's own use. What the application is told comes from the {@link #readers}. */
-    public Self now() {
-        return new Self(
+    public MemberSnapshot snapshot() {
+        return new MemberSnapshot(
                 state,
                 instance,
                 incarnation,
@@ -206,7 +207,7 @@ public class AgentState {
                 view,
                 lease.endsNanos(),
                 heartbeatPath,
-                agenda.now());
+                timer.now());
     }
 
     private boolean leads() {
@@ -218,14 +219,14 @@ public class AgentState {
         return Optional.ofNullable(state == MemberState.MEMBER ? lease.endsNanos() : null);
     }
 
-    OwnLease lease() {
+    ApplicationLease lease() {
         return lease;
     }
 
     /** The goodbye that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
-    Optional<LateGoodbyes.Promised> earlyEnd() {
-        return lease.isShort(agenda.now(), application.leadTimeNanos())
-                ? Optional.of(goodbyes.afterLease())
+    Optional<LeaseRelease.PromiseRecord> earlyRelease() {
+        return lease.isShort(timer.now(), application.stopAheadNanos())
+                ? Optional.of(leaseRelease.afterLease())
                 : Optional.empty();
     }
 
@@ -235,7 +236,7 @@ public class AgentState {
 
     /** Whether the successors of this incarnation may have begun. */
     boolean hasLost(long oneIncarnation) {
-        return oneIncarnation == lost;
+        return oneIncarnation == lostIncarnation;
     }
 
     /**
@@ -257,67 +258,68 @@ public class AgentState {
     // ---- heartbeats
 
     /**
-     * Notes the view number in a heartbeat. Call this before {@link #confirmed}, because the number may show that the
+     * Notes the view number in a heartbeat. Call this before {@link #onConfirmation}, because the number may show that the
      * agent's beliefs are void.
      *
      * @param position of the last change of the member's own state; 0 if this heartbeat does not say
      * @param intervalNanos between heartbeats; 0 if this one does not say
      */
-    public void heardOf(long ofIncarnation, long number, long position, long intervalNanos) {
+    public void onHeartbeat(long ofIncarnation, long number, long position, long intervalNanos) {
         if (ofIncarnation == incarnation) {
             view = Math.max(view, number);
             candidacy.heardOf(number);
-            application.pinged(intervalNanos);
-            life.following().ifPresent(following -> following.heardOf(number, position, intervalNanos));
+            application.onPing(intervalNanos);
+            lifecycle.watch().ifPresent(watch -> watch.onHeartbeat(number, position, intervalNanos));
             publish();
         }
     }
 
     /** Notes the fingerprint in a ping. */
-    public void pinged(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
-        life.following()
+    public void onPing(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
+        lifecycle
+                .watch()
                 .filter(_ -> ofIncarnation == incarnation)
-                .ifPresent(following -> following.pinged(fingerprint, intervalNanos, path));
+                .ifPresent(watch -> watch.onPing(fingerprint, intervalNanos, path));
     }
 
     /** Extends the lease of this incarnation after a confirmation that arrived by this path. */
-    public void confirmed(long ofIncarnation, long endsNanos, DatagramPath path) {
-        if (!holds || incarnation != ofIncarnation || endsNanos - agenda.now() <= 0) {
+    public void onConfirmation(long ofIncarnation, long endsNanos, DatagramPath path) {
+        if (!isAdmitted || incarnation != ofIncarnation || endsNanos - timer.now() <= 0) {
             return;
         }
-        lease.granted(endsNanos);
-        goodbyes.granted(endsNanos);
+        lease.onGranted(endsNanos);
+        leaseRelease.onLeaseGranted(endsNanos);
         heartbeatPath = path;
-        life.following().ifPresent(following -> following.lag.leaseEndsAt(endsNanos, agenda.now()));
+        lifecycle.watch().ifPresent(watch -> watch.lag.leaseEndsAt(endsNanos, timer.now()));
         renewLease();
         publish();
     }
 
     // ---- the membership
 
-    void joining(UUID newInstance) {
+    void onJoining(UUID newInstance) {
         endLease();
         instance = newInstance;
-        change(MemberState.JOINING, "");
+        changeState(MemberState.JOINING, "");
     }
 
-    void admitted(long newIncarnation, long firstView, String newMonitor, boolean outlasts) {
+    void onAdmitted(long newIncarnation, long firstView, String newMonitor, boolean outlasts) {
         endLease();
-        holds = true;
+        isAdmitted = true;
         state = MemberState.JOINING;
         incarnation = newIncarnation;
         view = firstView;
         monitor = newMonitor;
-        candidacy = parts.candidacy(newIncarnation, settings.role());
+        candidacy = factory.candidacy(newIncarnation, settings.role());
         candidacy.checked(application.isPassing());
-        shards.admitted();
-        goodbyes.admitted();
-        podApplication.admitted();
-        listed(outlasts, false);
+        shards.onAdmitted();
+        leaseRelease.onAdmitted();
+        presence.onAdmitted();
+        onListed(outlasts, false);
         if (settings.isLeased()) {
-            line("admitted", " incarnation " + incarnation + admission());
+            print("admitted", " incarnation " + incarnation + admission());
         } else {
-            change(MemberState.MEMBER, admission());
+            changeState(MemberState.MEMBER, admission());
         }
     }
 
@@ -325,59 +327,59 @@ public class AgentState {
      * @param leads whether the view names this member as its leader
      * @param own the member's entry; null if it has not changed
      */
-    void view(long number, boolean leads, GroupEvent.@Nullable Lead own) {
+    void onView(long number, boolean leads, GroupEvent.@Nullable MemberEntry own) {
         view = Math.max(view, number);
         if (own != null) {
             drained = own.drained();
-            listed(own.outlasts(), own.revoked());
+            onListed(own.outlasts(), own.revoked());
             candidacy.listed(drained || lease.isRevoked(), own.ready(), own.order());
             if (own.terminating()) {
-                shutdown.podIsTerminating();
+                shutdown.onPodTerminating();
             }
             if (own.yields()) {
-                candidacy.resign(own.order(), agenda.now());
+                candidacy.resign(own.order(), timer.now());
             }
         }
         candidacy.saw(number, leads);
-        application.saw(leads);
+        application.onView(leads);
         publish();
     }
 
-    private void listed(boolean outlasts, boolean revoked) {
+    private void onListed(boolean outlasts, boolean revoked) {
         boolean wasRevoked = lease.isRevoked();
-        lease.listed(outlasts && settings.isLeased(), revoked);
+        lease.onListed(outlasts && settings.isLeased(), revoked);
         if (lease.outlasts()) {
-            goodbyes.groupOutlasts();
+            leaseRelease.onGroupOutlasts();
         }
         if (lease.isRevoked() && !wasRevoked) {
-            remarks.say("the nodes have revoked the membership, so its lease is no longer renewed");
-            goodbyes.plan(goodbyes.afterLease());
+            log.warn("the nodes have revoked the membership, so its lease is no longer renewed");
+            leaseRelease.schedule(leaseRelease.afterLease());
         }
     }
 
     /** The member's entry when it left, of which the agent may not have heard. */
-    void wasListed(GroupEvent.Lead last) {
+    void onLastEntry(GroupEvent.MemberEntry last) {
         drained = last.drained();
     }
 
-    void removed(long number, String reason) {
+    void onRemoved(long number, String reason) {
         endLease();
-        lost = incarnation;
+        lostIncarnation = incarnation;
         view = number;
-        change(MemberState.REMOVED, " view " + number + " reason " + reason);
+        changeState(MemberState.REMOVED, " view " + number + " reason " + reason);
     }
 
-    void left() {
+    void onLeft() {
         endLease();
-        lost = incarnation;
-        change(MemberState.LEFT, "");
+        lostIncarnation = incarnation;
+        changeState(MemberState.LEFT, "");
     }
 
     private void endLease() {
-        shards.end();
+        shards.onMembershipEnded();
         stepDown();
-        holds = false;
-        lease = parts.lease();
+        isAdmitted = false;
+        lease = factory.lease();
         heartbeatPath = null;
     }
 
@@ -386,33 +388,33 @@ public class AgentState {
     /** Reports a change of the lead, if there is one. */
     void publish() {
         long token = leads() ? candidacy.token() : 0;
-        if (token != toldToken && toldToken != 0) {
-            line("not-leading", " token " + toldToken);
+        if (token != printedToken && printedToken != 0) {
+            print("not-leading", " token " + printedToken);
         }
-        if (token != toldToken && token != 0) {
-            line("leading", " token " + token);
+        if (token != printedToken && token != 0) {
+            print("leading", " token " + token);
         }
-        toldToken = token;
-        agenda.changed();
+        printedToken = token;
+        timer.signalChange();
     }
 
     private String admission() {
         return " view " + view + " monitor " + monitor;
     }
 
-    private void change(MemberState next, String more) {
+    private void changeState(MemberState next, String more) {
         state = next;
         recent.add(new Change(recent.getLast().number + 1, next, incarnation));
         if (recent.size() > MAX_RECENT) {
             recent.remove();
         }
-        line(
+        print(
                 next.word(),
                 (incarnation == 0 || next == MemberState.JOINING ? "" : " incarnation " + incarnation) + more);
         publish();
     }
 
-    void line(String word, String more) {
+    void print(String word, String more) {
         lines.accept(word + " " + settings.memberName() + more);
     }
 }

@@ -9,13 +9,13 @@ import java.util.Optional;
 
 /** What the agent knows about its application: whether it works, and how long it has to stop. */
 public final class ApplicationState {
-    private static final long NANOS_OF_MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** What the default policy adds to a margin. More would shorten the outage that a command outlasts. */
-    private static final long USUAL_SPARE_NANOS = 1_450_000_000;
+    private static final long DEFAULT_SPARE_NANOS = 1_450_000_000;
 
     private final AgentState agent;
-    private final Settings settings;
+    private final AgentSettings settings;
     /** The token of the last run that has failed its check. */
     private long failedToken = -1;
 
@@ -45,46 +45,47 @@ public final class ApplicationState {
         settings = agent.settings;
         passesCheck = settings.check().isEmpty();
         passesProbes = settings.probes().isEmpty();
-        requestedStopTime =
-                settings.whileLeader().map(WhileLeader.Options::stopTime).or(settings::perShard);
+        requestedStopTime = settings.whileLeader()
+                .map(WhileLeaderController.Options::stopTime)
+                .or(settings::perShard);
         // a sidecar that exits would only be started again
         refusesShrinking = settings.hasCommand()
                 && settings.whileLeader()
-                        .filter(WhileLeader.Options::isStopTimeGiven)
+                        .filter(WhileLeaderController.Options::isStopTimeGiven)
                         .isPresent();
         stopTime = new StopTime(
-                requestedStopTime.isEmpty() ? WhileMember.STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
+                requestedStopTime.isEmpty() ? WhileMemberController.STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
     }
 
     // ---- what the membership says
 
-    /** Whether the {@link #policy} may lead to a {@link #refusal}. */
+    /** Whether the {@link #onPolicy} may lead to a {@link #refusal}. */
     public boolean dependsOnPolicy() {
         return refusesShrinking;
     }
 
     /** The group's policy, as a node has reported it. */
-    public void policy(JoinResponse.Lease policy) {
-        pinged(policy.intervalMillis() * NANOS_OF_MILLI);
-        granted(intervalNanos * policy.misses(), hasSeats);
+    public void onPolicy(JoinResponse.Lease policy) {
+        onPing(policy.intervalMillis() * NANOS_PER_MILLI);
+        onLeaseGranted(intervalNanos * policy.misses(), hasSeats);
     }
 
     /** @param newIntervalNanos 0 if the heartbeat does not say */
-    void pinged(long newIntervalNanos) {
+    void onPing(long newIntervalNanos) {
         intervalNanos = newIntervalNanos > 0 ? newIntervalNanos : intervalNanos;
     }
 
     /** A confirmation has granted a lease of this length. */
-    public void granted(long leaseNanos, boolean byOneOfThreeSeats) {
+    public void onLeaseGranted(long leaseNanos, boolean byOneOfThreeSeats) {
         hasSeats = byOneOfThreeSeats;
-        requestedStopTime.ifPresent(requested -> fit(requested, leaseNanos));
+        requestedStopTime.ifPresent(requested -> fitStopTime(requested, leaseNanos));
     }
 
-    private void fit(Duration requested, long leaseNanos) {
+    private void fitStopTime(Duration requested, long leaseNanos) {
         StopTime before = stopTime;
         StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
         if (settings.stop().sharesCpuLimit()) {
-            fitting = agent.lease().outlasts() ? fitting.withWideMargin(USUAL_SPARE_NANOS) : fitting.withWideMargin();
+            fitting = agent.lease().outlasts() ? fitting.withWideMargin(DEFAULT_SPARE_NANOS) : fitting.withWideMargin();
         }
         stopTime = hasSeats ? fitting.withSeats() : fitting;
         if (stopTime.fit() == before.fit()) {
@@ -99,12 +100,12 @@ public final class ApplicationState {
                     + (requested.toSeconds() / 4 + 2) + "s --misses 10");
             return;
         }
-        agent.remarks.say(
+        agent.log.warn(
                 switch (stopTime.fit()) {
                     case SAFE -> "the stop time of " + time + " fits the group's policy again";
                     case TIGHT ->
                         "warning: with a stop time of " + time + ", the death of a node may stop the command. "
-                                + (stopTime.safeNanos() >= NANOS_OF_MILLI
+                                + (stopTime.safeNanos() >= NANOS_PER_MILLI
                                         ? "Use at most " + text(stopTime.safeNanos()) + ", or allow"
                                         : "Allow")
                                 + " more misses with gm policy";
@@ -115,11 +116,11 @@ public final class ApplicationState {
     }
 
     private static String text(long nanos) {
-        return Durations.text(nanos / NANOS_OF_MILLI);
+        return Durations.text(nanos / NANOS_PER_MILLI);
     }
 
     /** A view lists the member. */
-    void saw(boolean leads) {
+    void onView(boolean leads) {
         refusesShrinking = false;
         passedOver |= !leads;
     }
@@ -127,11 +128,11 @@ public final class ApplicationState {
     // ---- the command
 
     public StopTime stopTime() {
-        return agent.lease().limit(stopTime);
+        return agent.lease().clampStopTime(stopTime);
     }
 
     /** How long before the lease's end the command is stopped; 0 if it is not. */
-    long leadTimeNanos() {
+    long stopAheadNanos() {
         return requestedStopTime.isPresent() ? stopTime.nanos() + stopTime.marginNanos() : 0;
     }
 
@@ -154,7 +155,7 @@ public final class ApplicationState {
     }
 
     /** The command has ended for good, although the member may still lead. */
-    void finished() {
+    void onCommandFinished() {
         finished = true;
         agent.publish();
     }
@@ -162,58 +163,58 @@ public final class ApplicationState {
     /**
      * The member never leads with this token again.
      *
-     * @param pause until it asks for another one
+     * @param delay until it asks for another one
      */
-    public void resign(long token, Duration pause) {
-        agent.candidacy().resign(token, agent.agenda.after(pause));
+    public void resign(long token, Duration delay) {
+        agent.candidacy().resign(token, agent.timer.after(delay));
         agent.publish();
     }
 
     /** The token with which the application leads; 0 if it does not. This makes no promise. */
-    long term() {
-        Self self = agent.now();
+    long leaderToken() {
+        MemberSnapshot self = agent.snapshot();
         return self.leads() && !finished ? self.token() : 0;
     }
 
     /** The same, but it lasts while the run's preStop hooks do, so that the application keeps its traffic until then. */
-    long servingTerm() {
-        return agent.hooks().delayStop() ? agent.candidacy().token() : term();
+    long servingToken() {
+        return agent.hooks().areDelayingStop() ? agent.candidacy().token() : leaderToken();
     }
 
     // ---- the check
 
     /** Ends a run that has failed its check. */
-    void giveUp(long token, Duration pause) {
+    void giveUp(long token, Duration delay) {
         failedToken = token;
-        resign(token, pause);
+        resign(token, delay);
     }
 
     public boolean isPassing() {
         return passes;
     }
 
-    void passes() {
+    void onCheckPassed() {
         passesCheck = true;
-        checked("");
+        updateReadiness("");
     }
 
-    void fails(String why) {
+    void onCheckFailed(String reason) {
         passesCheck = false;
-        checked(why);
+        updateReadiness(reason);
     }
 
-    void probed(boolean isReady, String why) {
+    void onProbeResult(boolean isReady, String reason) {
         passesProbes = isReady;
-        checked(why);
+        updateReadiness(reason);
     }
 
     void applyDeferredCheck() {
         if (isCheckDeferred) {
-            checked("its check fails, and its shutdown has used up the grace time");
+            updateReadiness("its check fails, and its shutdown has used up the grace time");
         }
     }
 
-    private void checked(String why) {
+    private void updateReadiness(String reason) {
         boolean isPassing = passesCheck && passesProbes;
 
         // a server closes its port while it shuts down, and still gets the grace time to finish its work
@@ -221,7 +222,7 @@ public final class ApplicationState {
                 && agent.shutdown().hasGraceLeft();
         if (passes != isPassing && !isCheckDeferred) {
             passes = isPassing;
-            agent.line(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + why);
+            agent.print(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + reason);
             agent.candidacy().checked(isPassing);
             agent.publish();
         }
@@ -235,15 +236,15 @@ public final class ApplicationState {
     }
 
     private boolean isReady() {
-        return agent.now().state() == MemberState.MEMBER
+        return agent.snapshot().state() == MemberState.MEMBER
                 && !agent.isDrained()
                 && agent.candidacy().serves()
-                && (settings.whileLeader().isEmpty() || term() != 0);
+                && (settings.whileLeader().isEmpty() || leaderToken() != 0);
     }
 
     /** Whether the member should get the leader's work. */
     public boolean servesAsLeader() {
-        agent.availability().askedAboutLead();
-        return isReady() && term() != 0;
+        agent.availability().onLeadPolled();
+        return isReady() && leaderToken() != 0;
     }
 }

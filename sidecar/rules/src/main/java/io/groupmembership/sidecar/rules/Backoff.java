@@ -12,30 +12,30 @@ import java.util.random.RandomGenerator;
 public final class Backoff {
     private static final int MAX_DOUBLINGS = 30;
 
-    private static final Duration FIRST = Duration.ofMillis(100);
+    private static final Duration DEFAULT_BASE = Duration.ofMillis(100);
 
     /** With the usual base, the first wait of an idle member is up to 1.6 s. */
     private static final int IDLE_DOUBLINGS = 4;
 
     private final long baseNanos;
-    private final long mostNanos;
+    private final long maxNanos;
     private final RandomGenerator random;
     private int failures;
 
-    public Backoff(Duration base, Duration most, RandomGenerator random) {
+    public Backoff(Duration base, Duration max, RandomGenerator random) {
         this.baseNanos = base.toNanos();
-        this.mostNanos = most.toNanos();
+        this.maxNanos = max.toNanos();
         this.random = random;
     }
 
     /** For joins, streams and reports. */
-    static Backoff ofRequests(RandomGenerator random) {
-        return new Backoff(FIRST, Duration.ofSeconds(5), random);
+    static Backoff forRequests(RandomGenerator random) {
+        return new Backoff(DEFAULT_BASE, Duration.ofSeconds(5), random);
     }
 
     /** An agent that leaves gets no heartbeat that tells it when the nodes are back, so it asks more often. */
-    public static Backoff ofGoodbyes(RandomGenerator random) {
-        return new Backoff(FIRST, Duration.ofSeconds(1), random);
+    public static Backoff forLeaving(RandomGenerator random) {
+        return new Backoff(DEFAULT_BASE, Duration.ofSeconds(1), random);
     }
 
     /** Like {@link #next()}, but an idle member skips the short waits, so that members with work come first. */
@@ -48,7 +48,7 @@ public final class Backoff {
     public Duration next() {
         long doubled = baseNanos << Math.min(failures, MAX_DOUBLINGS);
         boolean overflown = doubled >> Math.min(failures, MAX_DOUBLINGS) != baseNanos;
-        long ceiling = overflown ? mostNanos : Math.min(doubled, mostNanos);
+        long ceiling = overflown ? maxNanos : Math.min(doubled, maxNanos);
         failures++;
         return Duration.ofNanos(random.nextLong(ceiling + 1));
     }

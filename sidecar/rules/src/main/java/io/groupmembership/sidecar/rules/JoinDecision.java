@@ -24,25 +24,25 @@ import java.util.Optional;
  */
 sealed interface JoinDecision {
     /** The longest wait that a node can ask for with Retry-After. */
-    Duration LONGEST_RETRY_AFTER = Duration.ofSeconds(30);
+    Duration MAX_RETRY_AFTER = Duration.ofSeconds(30);
 
     /** Repeat the request to the same node after this time. */
     record Await(Duration time) implements JoinDecision {}
 
     /** Repeat the request to the same node, when the application may be running. */
-    record AwaitApplication(Duration time, String why) implements JoinDecision {}
+    record AwaitApplication(Duration time, String reason) implements JoinDecision {}
 
     /** Repeat the request to another node, after this time at the earliest. */
-    record AskAnother(Duration time, String why) implements JoinDecision {}
+    record TryAnotherNode(Duration time, String reason) implements JoinDecision {}
 
     /** Send a new request that replaces the living incarnation. */
-    record TakePlaceOf(long incarnation) implements JoinDecision {}
+    record Replace(long incarnation) implements JoinDecision {}
 
     /** A successor has joined, so this instance ends. */
     record GiveWay(long incarnation) implements JoinDecision {}
 
     /** Send a new request as a new instance. */
-    record DrawNewInstance() implements JoinDecision {}
+    record UseNewInstance() implements JoinDecision {}
 
     /** Give up, with this message for the user. */
     record Refused(String message) implements JoinDecision {}
@@ -54,8 +54,8 @@ sealed interface JoinDecision {
      * @param highestHeld the greatest incarnation that this process has had; 0 before the first
      */
     static JoinDecision of(int status, Optional<Duration> retryAfter, Problem problem, long highestHeld) {
-        Duration asked = retryAfter.orElse(Duration.ZERO);
-        Duration wait = asked.compareTo(LONGEST_RETRY_AFTER) > 0 ? LONGEST_RETRY_AFTER : asked;
+        Duration requested = retryAfter.orElse(Duration.ZERO);
+        Duration wait = requested.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : requested;
         if (status == 202) {
             return new Await(wait);
         }
@@ -64,17 +64,17 @@ sealed interface JoinDecision {
         }
         if (problem.type().equals(Problem.TYPE_PREFIX + "older-node")
                 || (status == 400 && ("ready".equals(problem.field()) || "standby".equals(problem.field())))) {
-            return new AskAnother(wait, "--check requires that all nodes are upgraded: " + describe(problem));
+            return new TryAnotherNode(wait, "--check requires that all nodes are upgraded: " + describe(problem));
         }
         if (status == 409) {
             Long living = problem.incarnation();
             if (living == null) {
-                return new DrawNewInstance();
+                return new UseNewInstance();
             }
-            return highestHeld > 0 && living > highestHeld ? new GiveWay(living) : new TakePlaceOf(living);
+            return highestHeld > 0 && living > highestHeld ? new GiveWay(living) : new Replace(living);
         }
         boolean wrongRequest = status >= 400 && status < 500 && status != 408 && status != 429;
-        return wrongRequest ? new Refused(describe(problem)) : new AskAnother(wait, describe(problem));
+        return wrongRequest ? new Refused(describe(problem)) : new TryAnotherNode(wait, describe(problem));
     }
 
     private static String describe(Problem problem) {

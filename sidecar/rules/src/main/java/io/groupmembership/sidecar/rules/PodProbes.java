@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * </ol>
  */
 public final class PodProbes {
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(250);
+    private static final Duration MIN_DELAY = Duration.ofMillis(250);
 
     /** What follows from the kubelet's question. */
     public sealed interface Step {}
@@ -30,7 +30,7 @@ public final class PodProbes {
         static final Verdict PASS = new Verdict(Optional.empty());
     }
 
-    /** Try this, and report the result to {@link #finished}. */
+    /** Try this, and report the result to {@link #onResult}. */
     public record Attempt(DeclaredProbe probe, long token) implements Step {}
 
     /** Ask again after a pause. */
@@ -52,7 +52,7 @@ public final class PodProbes {
     private long token;
 
     private long startedNanos;
-    private long pauseEndsNanos;
+    private long delayEndsNanos;
     private int turn;
 
     PodProbes(AgentState agent) {
@@ -61,8 +61,8 @@ public final class PodProbes {
     }
 
     /** Empty if the pod has no such probe. */
-    public Optional<Step> asked(String container, DeclaredProbe.Kind kind) {
-        follow();
+    public Optional<Step> onRequest(String container, DeclaredProbe.Kind kind) {
+        trackCurrentRun();
         boolean isReadiness = kind == DeclaredProbe.Kind.READINESS;
         Optional<DeclaredProbe> own = find(container, kind);
         if (kind == DeclaredProbe.Kind.STARTUP
@@ -71,14 +71,16 @@ public final class PodProbes {
                                 || find(container, DeclaredProbe.Kind.STARTUP).isEmpty()))) {
             return Optional.empty();
         }
-        Optional<DeclaredProbe> due = pendingStartup(container).or(() -> own).filter(this::isPastDelay);
-        if (agent.application().term() == 0) {
+        Optional<DeclaredProbe> nextAttempt =
+                pendingStartup(container).or(() -> own).filter(this::isPastDelay);
+        if (agent.application().leaderToken() == 0) {
             return Optional.of(Verdict.PASS);
         }
-        if (isReadiness && !due.equals(own)) {
+        if (isReadiness && !nextAttempt.equals(own)) {
             return Optional.of(new Verdict(Optional.of("the command is still starting")));
         }
-        return Optional.of(due.<Step>map(probe -> new Attempt(probe, token)).orElse(Verdict.PASS));
+        return Optional.of(
+                nextAttempt.<Step>map(probe -> new Attempt(probe, token)).orElse(Verdict.PASS));
     }
 
     public Optional<DeclaredProbe> find(String container, DeclaredProbe.Kind kind) {
@@ -87,26 +89,26 @@ public final class PodProbes {
                 .findFirst();
     }
 
-    /** A probe that the sidecar should try by itself now. Report the result to {@link #finished}. */
-    public Optional<Attempt> due() {
-        follow();
+    /** A probe that the sidecar should try by itself now. Report the result to {@link #onResult}. */
+    public Optional<Attempt> nextAttempt() {
+        trackCurrentRun();
         List<DeclaredProbe> awaited = unproven()
                 .filter(probe -> probe.target().isPresent() && mayBegin(probe))
                 .filter(probe -> probe.isAwaited() || probe.kind() == DeclaredProbe.Kind.STARTUP)
                 .toList();
-        if (awaited.isEmpty() || !agent.agenda.hasReached(pauseEndsNanos)) {
+        if (awaited.isEmpty() || !agent.timer.isDueElseWake(delayEndsNanos)) {
             return Optional.empty();
         }
         DeclaredProbe probe = awaited.get(Math.floorMod(turn++, awaited.size()));
-        long pauseNanos = Math.min(
-                agent.agenda.since(startedNanos).toNanos() / 10, probe.period().toNanos());
-        pauseEndsNanos = agent.agenda.now() + Math.max(pauseNanos, SHORTEST_PAUSE.toNanos());
+        long delayNanos = Math.min(
+                agent.timer.since(startedNanos).toNanos() / 10, probe.period().toNanos());
+        delayEndsNanos = agent.timer.now() + Math.max(delayNanos, MIN_DELAY.toNanos());
         return Optional.of(new Attempt(probe, token));
     }
 
     /** The same for a launcher, which tries its container's commands. It gets a verdict once none is left. */
-    public Step dueCommand(String container) {
-        follow();
+    public Step nextCommand(String container) {
+        trackCurrentRun();
         List<DeclaredProbe> awaited = unproven()
                 .filter(probe -> probe.container().equals(container)
                         && probe.target().isEmpty()
@@ -129,9 +131,9 @@ public final class PodProbes {
                 && isPastDelay(probe);
     }
 
-    public Verdict finished(Attempt attempt, Optional<String> failure) {
-        follow();
-        if (token == 0 || attempt.token() != agent.application().term()) {
+    public Verdict onResult(Attempt attempt, Optional<String> failure) {
+        trackCurrentRun();
+        if (token == 0 || attempt.token() != agent.application().leaderToken()) {
             // a command that is being stopped may fail
             return Verdict.PASS;
         }
@@ -140,20 +142,20 @@ public final class PodProbes {
         Tally tally = tally(probe);
         if (failure.isEmpty() && !tally.hasSucceeded) {
             tally.hasSucceeded = true;
-            pauseEndsNanos = agent.agenda.now();
-            agent.agenda.changed();
+            delayEndsNanos = agent.timer.now();
+            agent.timer.signalChange();
         }
         tally.against = tally.passes == failure.isEmpty() ? 0 : tally.against + 1;
         if (tally.against >= (tally.passes ? probe.failures() : probe.successes())) {
             tally.passes = !tally.passes;
             tally.against = 0;
         }
-        report(failure.orElse(""));
+        updateReadiness(failure.orElse(""));
         // the kubelet makes one attempt after the other
         long attemptSeconds =
                 Math.max(probe.period().toSeconds(), probe.timeout().toSeconds());
         long allowedSeconds = probe.initialDelay().toSeconds() + attemptSeconds * probe.failures();
-        return isStartup && agent.agenda.since(startedNanos).toSeconds() < allowedSeconds
+        return isStartup && agent.timer.since(startedNanos).toSeconds() < allowedSeconds
                 ? Verdict.PASS
                 : new Verdict(failure);
     }
@@ -166,25 +168,25 @@ public final class PodProbes {
                 .allMatch(tally -> tally.passes && tally.against == 0);
     }
 
-    private void follow() {
-        long present = agent.application().servingTerm();
+    private void trackCurrentRun() {
+        long present = agent.application().servingToken();
         if (present != token) {
             token = present;
-            startedNanos = agent.agenda.now();
-            pauseEndsNanos = startedNanos;
+            startedNanos = agent.timer.now();
+            delayEndsNanos = startedNanos;
             tallies.clear();
-            report("it does not lead");
+            updateReadiness("it does not lead");
         }
     }
 
-    private void report(String why) {
+    private void updateReadiness(String reason) {
         boolean isReady = token != 0
                 && probes.stream().filter(DeclaredProbe::isAwaited).allMatch(probe -> switch (probe.kind()) {
                     case STARTUP -> tally(probe).hasSucceeded;
                     case READINESS -> tally(probe).passes;
                     case LIVENESS, PRESTOP -> true;
                 });
-        agent.application().probed(isReady, why);
+        agent.application().onProbeResult(isReady, reason);
     }
 
     private Optional<DeclaredProbe> pendingStartup(String container) {
@@ -192,7 +194,7 @@ public final class PodProbes {
     }
 
     private boolean isPastDelay(DeclaredProbe probe) {
-        return agent.agenda.hasReached(startedNanos + probe.initialDelay().toNanos());
+        return agent.timer.isDueElseWake(startedNanos + probe.initialDelay().toNanos());
     }
 
     private Tally tally(DeclaredProbe probe) {

@@ -24,8 +24,9 @@ public final class PreStopHooks {
                 .findFirst();
     }
 
-    public PodProbes.Step asked(DeclaredProbe hook) {
-        if (isDone(hook) || (agent.application().term() == 0 && !agent.readers().isLauncherStopping())) {
+    public PodProbes.Step onRequest(DeclaredProbe hook) {
+        if (isDone(hook)
+                || (agent.application().leaderToken() == 0 && !agent.readers().isLauncherStopping())) {
             return PodProbes.Verdict.PASS;
         }
         PodProbes.Attempt attempt =
@@ -33,24 +34,24 @@ public final class PreStopHooks {
         Optional<Progress> begun = progressOf(hook);
         boolean sleeps = hook.initialDelay().isPositive();
         if (begun.isEmpty()) {
-            progress.put(hook, new Progress(attempt.token(), agent.agenda.now(), false));
+            progress.put(hook, new Progress(attempt.token(), agent.timer.now(), false));
             return sleeps ? new PodProbes.Pending() : attempt;
         }
-        return sleeps && agent.agenda.since(begun.get().beganNanos).compareTo(hook.initialDelay()) >= 0
-                ? finished(attempt, Optional.empty())
+        return sleeps && agent.timer.since(begun.get().beganNanos).compareTo(hook.initialDelay()) >= 0
+                ? onResult(attempt, Optional.empty())
                 : new PodProbes.Pending();
     }
 
-    public PodProbes.Verdict finished(PodProbes.Attempt attempt, Optional<String> failure) {
+    public PodProbes.Verdict onResult(PodProbes.Attempt attempt, Optional<String> failure) {
         progress.computeIfPresent(
                 attempt.probe(),
                 (_, one) -> one.token == attempt.token() ? new Progress(one.token, one.beganNanos, true) : one);
-        agent.agenda.changed();
+        agent.timer.signalChange();
         return new PodProbes.Verdict(failure);
     }
 
     /** Whether the command has lost the lead, but works on until its hooks have ended. */
-    boolean delayStop() {
+    boolean areDelayingStop() {
         return !agent.settings.hooks().stream().allMatch(this::isDone)
                 && agent.readers().isLauncherStopping();
     }

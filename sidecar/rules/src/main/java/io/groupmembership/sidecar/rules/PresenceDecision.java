@@ -38,10 +38,10 @@ public sealed interface PresenceDecision {
             return new Gone(event.view(), reason);
         }
         if (event.full()) {
-            if (event.listed() == incarnation) {
+            if (event.listedIncarnation() == incarnation) {
                 return event.view() < knownView ? new Outdated() : new Present(event.view(), event.leader());
             }
-            if (event.listed() > incarnation) {
+            if (event.listedIncarnation() > incarnation) {
                 return new Gone(event.view(), "replaced");
             }
             return event.view() <= knownView ? new Outdated() : new Gone(event.view(), MISSING);

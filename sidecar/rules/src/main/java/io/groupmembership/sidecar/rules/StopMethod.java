@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record StopMethod(
         StopSignal signal, boolean onlyFirst, Duration grace, Optional<String> command, boolean sharesCpuLimit) {
-    public static final StopMethod USUAL =
+    public static final StopMethod DEFAULT =
             new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.empty(), false);
 
     /** The part of the stop time that belongs to the stop command. */

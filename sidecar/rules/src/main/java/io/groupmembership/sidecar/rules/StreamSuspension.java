@@ -29,7 +29,7 @@ public class StreamSuspension {
 
     private final RandomGenerator random;
     private long udpWorksUntilNanos = Long.MIN_VALUE;
-    private long known = OwnState.NEEDS_STREAM;
+    private long knownFingerprint = OwnState.NEEDS_STREAM;
     private long neededNanos;
     private boolean isSuspended;
     private long pollPeriodNanos;
@@ -45,24 +45,24 @@ public class StreamSuspension {
 
     /** Whether the last state from the stream was that of an idle member. */
     boolean isIdle() {
-        return known != OwnState.NEEDS_STREAM;
+        return knownFingerprint != OwnState.NEEDS_STREAM;
     }
 
     /** The stream has brought the member's state. */
-    void received(long fingerprint, long nowNanos) {
-        if (fingerprint != known || isSuspended) {
+    void onState(long fingerprint, long nowNanos) {
+        if (fingerprint != knownFingerprint || isSuspended) {
             resume(nowNanos);
         }
-        known = fingerprint;
+        knownFingerprint = fingerprint;
     }
 
     /** Whether a ping with this fingerprint shows that the agent has nothing to learn. */
     protected boolean matches(long fingerprint) {
-        return isIdle() && fingerprint == known;
+        return isIdle() && fingerprint == knownFingerprint;
     }
 
     /** Records the path of a ping, and returns whether one has recently come over UDP. */
-    boolean udpWorksAfter(DatagramPath path, long intervalNanos, long nowNanos) {
+    boolean recordPingPath(DatagramPath path, long intervalNanos, long nowNanos) {
         if (path == DatagramPath.UDP) {
             udpWorksUntilNanos = nowNanos + UDP_RETRY_NANOS + SILENT_INTERVALS * intervalNanos;
         }

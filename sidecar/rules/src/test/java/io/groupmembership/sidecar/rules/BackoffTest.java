@@ -15,15 +15,15 @@ class BackoffTest {
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 80) int failures,
             @ForAll @LongRange(min = 1, max = 5_000) long baseMillis) {
-        Duration most = Duration.ofSeconds(5);
-        Backoff backoff = new Backoff(Duration.ofMillis(baseMillis), most, new Random(seed));
+        Duration max = Duration.ofSeconds(5);
+        Backoff backoff = new Backoff(Duration.ofMillis(baseMillis), max, new Random(seed));
 
         for (int n = 0; n < failures; n++) {
             Duration wait = backoff.next();
             Duration doubled = Duration.ofMillis(baseMillis << Math.min(n, 20));
             assertThat(wait)
                     .isGreaterThanOrEqualTo(Duration.ZERO)
-                    .isLessThanOrEqualTo(most)
+                    .isLessThanOrEqualTo(max)
                     .isLessThanOrEqualTo(doubled);
         }
     }

@@ -23,25 +23,25 @@ class JoinDecisionTest {
 
     @Test
     void aRestartedAgentTakesThePlaceOfItsPredecessor() {
-        assertThat(decide(409, null, 16L, 0)).isEqualTo(new JoinDecision.TakePlaceOf(16));
+        assertThat(decide(409, null, 16L, 0)).isEqualTo(new JoinDecision.Replace(16));
     }
 
     @Test
     void anAgentThatWasAMemberGivesWayToItsSuccessor() {
         assertThat(decide(409, null, 18L, 17)).isEqualTo(new JoinDecision.GiveWay(18));
-        assertThat(decide(409, null, 16L, 17)).isEqualTo(new JoinDecision.TakePlaceOf(16));
+        assertThat(decide(409, null, 16L, 17)).isEqualTo(new JoinDecision.Replace(16));
     }
 
     @Test
     void anInstanceWhoseMembershipHasEndedGetsANewInstanceId() {
-        assertThat(decide(409, null, null, 17)).isEqualTo(new JoinDecision.DrawNewInstance());
+        assertThat(decide(409, null, null, 17)).isEqualTo(new JoinDecision.UseNewInstance());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {408, 429, 500, 502, 503, 504})
     void anotherNodeIsAskedWhenOneIsNotAbleTo(int status) {
         assertThat(decide(status, 2L, null, 0))
-                .isEqualTo(new JoinDecision.AskAnother(Duration.ofSeconds(2), "address: is wrong"));
+                .isEqualTo(new JoinDecision.TryAnotherNode(Duration.ofSeconds(2), "address: is wrong"));
     }
 
     @Test
@@ -53,7 +53,7 @@ class JoinDecisionTest {
     @Test
     void aRetryAfterOfAYearIsNotBelieved() {
         assertThat(decide(503, 31_536_000L, null, 0))
-                .isEqualTo(new JoinDecision.AskAnother(Duration.ofSeconds(30), "address: is wrong"));
+                .isEqualTo(new JoinDecision.TryAnotherNode(Duration.ofSeconds(30), "address: is wrong"));
     }
 
     @ParameterizedTest

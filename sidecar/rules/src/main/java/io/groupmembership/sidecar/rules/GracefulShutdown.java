@@ -1,0 +1,83 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Candidacy;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * Takes new work away from a member whose application is shutting down, without stopping the work that it has.
+ *
+ * <ol>
+ *   <li>After SIGTERM, the member reports that it is not ready. Unlike a drain, that ends with the membership. A pod that
+ *       is being deleted needs no report, because the operator has marked it.
+ *   <li>If the member has published an address, its command gets the signal only once a view shows that report.
+ *       Otherwise the report waits briefly, so that a quick exit costs only one view.
+ *   <li>The member gives up the lead as soon as no promise is left.
+ * </ol>
+ */
+public class GracefulShutdown {
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration QUICK_EXIT = Duration.ofMillis(500);
+
+    private final AgentState agent;
+    private OptionalLong reportAtNanos = OptionalLong.empty();
+    private boolean holdsSignal;
+    private boolean isPodTerminating;
+
+    public GracefulShutdown(AgentState agent) {
+        this.agent = agent;
+    }
+
+    /** The agent has got SIGTERM while a command runs. Returns whether the signal must wait for {@link #releaseSignal}. */
+    public boolean begin() {
+        if (reportAtNanos.isPresent()) {
+            return false;
+        }
+        holdsSignal = agent.settings.hasAddress();
+        reportAtNanos = OptionalLong.of(agent.timer.after(holdsSignal ? Duration.ZERO : QUICK_EXIT));
+        agent.timer.signalChange();
+        return holdsSignal;
+    }
+
+    /** Returns true once, when it is time to handle the signal. */
+    final boolean releaseSignal() {
+        boolean isDue = holdsSignal
+                && (!agent.candidacy().isListedAsReady()
+                        || agent.timer.isDueElseWake(reportAtNanos.orElseThrow() + REPORT_TIMEOUT.toNanos()));
+        holdsSignal &= !isDue;
+        return isDue;
+    }
+
+    /** A command that runs only on the leader serves until it ends, because no other pod could take its traffic. */
+    final void onPodTerminating() {
+        isPodTerminating = agent.settings.whileLeader().isEmpty();
+    }
+
+    final boolean hasGraceLeft() {
+        return reportAtNanos.isPresent()
+                && !agent.timer.isDueElseWake(reportAtNanos.getAsLong()
+                        + agent.settings.stop().grace().toNanos());
+    }
+
+    final boolean hasBegun() {
+        return isPodTerminating || reportAtNanos.isPresent();
+    }
+
+    /** Part of {@link AgentState#advanceTo}. */
+    final void onTick() {
+        agent.application().applyDeferredCheck();
+        Candidacy candidacy = agent.candidacy();
+        boolean reports = reportAtNanos.isPresent()
+                && !agent.commands().runs.isEmpty()
+                && agent.timer.isDueElseWake(reportAtNanos.getAsLong());
+        if (reports && candidacy.refuseTraffic()) {
+            agent.timer.signalChange();
+        }
+        if (reports || isPodTerminating) {
+            agent.timer.wakeIn(candidacy.promisedNanos(agent.timer.now()));
+            if (candidacy.retireIfUnused(agent.timer.now())) {
+                agent.publish();
+            }
+        }
+    }
+}

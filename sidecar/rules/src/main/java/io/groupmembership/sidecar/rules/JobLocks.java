@@ -1,0 +1,37 @@
+package io.groupmembership.sidecar.rules;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Gives each named job to one reader of a leading member at a time. The reader keeps the job for as long as it has a
+ * promise, even without a connection, because its process may still be working.
+ */
+public class JobLocks {
+    private final AgentState agent;
+    private final Map<String, String> jobsByReader = new HashMap<>();
+
+    public JobLocks(AgentState agent) {
+        this.agent = agent;
+    }
+
+    /** Promises the lead to the reader, unless another one has the job. Returns whether it may run the job. */
+    final boolean grant(String job, String reader, long untilNanos) {
+        jobsByReader.keySet().removeIf(holder -> !mayStillWork(holder));
+        if (!jobsByReader.containsValue(job)) {
+            jobsByReader.putIfAbsent(reader, job);
+        }
+        if (!job.equals(jobsByReader.get(reader))) {
+            return false;
+        }
+        agent.candidacy().promise(reader, untilNanos, agent.timer.now());
+        // if there are too many readers, the promise is not recorded under this name
+        return agent.candidacy().promisedNanos(reader, agent.timer.now()) > 0;
+    }
+
+    protected boolean mayStillWork(String reader) {
+        long leftNanos = agent.candidacy().promisedNanos(reader, agent.timer.now());
+        agent.timer.wakeIn(leftNanos);
+        return leftNanos > 0;
+    }
+}

@@ -1,0 +1,454 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.HelloHint;
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Candidacy.Step;
+import io.groupmembership.sidecar.rules.UnreachableBackoff.HeartbeatOutcome;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The life of a member, as long as the agent runs:
+ *
+ * <ol>
+ *   <li>Join as a new instance ({@link JoinStage}).
+ *   <li>Accept the incarnation if it is greater than all previous ones. A smaller one comes from another cluster, in
+ *       which the numbers that were used as fencing tokens are meaningless: stop.
+ *   <li>Follow the member's state ({@link WatchStage}).
+ *   <li>If somebody else has ended the membership for good: stop. If another instance has replaced this one: stop too,
+ *       or, if the agent would just be restarted without knowing its successor, wait until the name is free. If the
+ *       incarnation has left for another reason: join again as a new instance.
+ *   <li>If the nodes never reached that incarnation: say so, and stay out for a while first ({@link UnreachableBackoff}). If
+ *       the application answers the heartbeats, also wait until it does.
+ *   <li>If the membership is in doubt, or a node uses an unknown key: join again as the same instance, which repeats
+ *       the same join. If no node can decide on it, follow the state again, so that a handover is not missed.
+ *   <li>If a later run of the application asks, or the cluster was recovered: join as a new instance, which replaces
+ *       the old one when its lease has run out.
+ *   <li>If a stop is requested: leave ({@link LeaveStage}). If a join has no response yet, or must wait: withdraw it.
+ * </ol>
+ */
+public final class MemberLifecycle {
+    private static final Duration BACKOFF_BASE = Duration.ofMillis(200);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
+    private static final Duration STABLE_TIME = Duration.ofMinutes(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+
+    /** What happens beside the errands. */
+    public interface Network {
+        /** Answer heartbeats for this incarnation, and accept this key in addition. */
+        default void adopt(long incarnation, Optional<HeartbeatKey> key) {}
+
+        /** Answer none until the next incarnation. */
+        default void stopAnswering() {}
+
+        /** Close the connection that is kept for the next request. */
+        default void disconnect() {}
+
+        /** Send this once, and report the status of an answer to {@link ApplicationPresence#onCheckResponse}. */
+        default void repeatJoin(JoinStage.Request join) {}
+    }
+
+    /** One part of the life. */
+    interface Stage {
+        Optional<LifecycleAction> next();
+    }
+
+    /** The answer that made an instance a member. */
+    public record Admission(JoinResponse membership, AnnouncedAddresses addresses, long nanos) {}
+
+    private final AgentState agent;
+    private final RequestSlot slot;
+    private final Backoff rejoinBackoff;
+    private final Backoff verifyBackoff;
+    private final UnreachableBackoff unreachableBackoff;
+    private final RequestRetrier<Step> leadRequests;
+
+    private Network network = new Network() {};
+    private Stage stage = Optional::empty;
+    private JoinStage joinStage;
+
+    /** Present while the instance is a member, also while it repeats its join. */
+    private Optional<WatchStage> watch = Optional.empty();
+
+    private Optional<Admission> admission = Optional.empty();
+    private Optional<LifecycleAction.End> end = Optional.empty();
+    private OptionalLong stopNanos = OptionalLong.empty();
+    private long watchedSinceNanos;
+    private boolean wasIdle = true;
+
+    MemberLifecycle(AgentState agent) {
+        this.agent = agent;
+        slot = new RequestSlot(agent.timer);
+        rejoinBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, agent.factory.random());
+        verifyBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, agent.factory.random());
+        unreachableBackoff = new UnreachableBackoff(agent.factory.random());
+        leadRequests = new RequestRetrier<>(agent, this::leadRequest);
+        joinStage = new JoinStage(agent, null, null);
+    }
+
+    public void begin(Network newNetwork) {
+        network = newNetwork;
+        if (agent.settings.joinsOnceOnly()) {
+            enter(joinStage);
+        } else {
+            joinAsNewInstance();
+        }
+    }
+
+    public Optional<LifecycleAction> next() {
+        if (stopNanos.isPresent() && !slot.isInFlight() && end.isEmpty() && !(stage instanceof LeaveStage)) {
+            leave();
+        }
+        return slot.isFree() ? slot.acquire(stage.next()) : Optional.empty();
+    }
+
+    /** Of the errands. */
+    public RequestSlot slot() {
+        return slot;
+    }
+
+    /** The requests that the {@link Candidacy} calls for. They have their own lane, so nothing delays a handover. */
+    public RequestRetrier<Step> leadRequests() {
+        return leadRequests;
+    }
+
+    private Optional<Step> leadRequest() {
+        Step step = agent.candidacy().next(agent.timer.now());
+        if (step instanceof Step.Wait wait) {
+            agent.timer.wakeIn(wait.nanos());
+        }
+        return step instanceof Step.Wait || step instanceof Step.Nothing ? Optional.empty() : Optional.of(step);
+    }
+
+    Optional<WatchStage> watch() {
+        return watch;
+    }
+
+    /** Whether the agent knows its member's state, and follows it by a stream or by pings. */
+    public boolean isInformed() {
+        return watch.filter(WatchStage::isCurrent).isPresent();
+    }
+
+    /** Whether the agent does without its stream, and is not leaving. */
+    public boolean isSuspended() {
+        return !isStopping()
+                && watch.filter(this::isIn).filter(WatchStage::isSuspended).isPresent();
+    }
+
+    public Optional<Admission> admission() {
+        return admission;
+    }
+
+    Optional<LifecycleAction.End> ending() {
+        return end;
+    }
+
+    /** Whether the results of this stage's errands still count. */
+    boolean isIn(Stage one) {
+        return stage.equals(one);
+    }
+
+    private void enter(Stage next) {
+        stage = next;
+        slot.cancel();
+        agent.timer.signalChange();
+    }
+
+    // ---- joining
+
+    void joinAsNewInstance() {
+        agent.earlyRelease().ifPresent(agent.leaseRelease()::schedule);
+        stopWatching();
+        admission = Optional.empty();
+        agent.onJoining(agent.factory.newInstance());
+        joinStage = new JoinStage(agent, agent.snapshot().instance(), null);
+        enter(joinStage);
+    }
+
+    private void joinAgain(Duration delay) {
+        joinStage = joinStage.forSameInstance();
+        enter(joinStage);
+        slot.delayNext(delay);
+    }
+
+    void adopt(JoinResponse membership, AnnouncedAddresses addresses, boolean isFirstView, long requestedNanos) {
+        long held = agent.snapshot().incarnation();
+        long given = membership.incarnation();
+        boolean known = watch.isPresent() && given == held;
+        if (!known && given <= held) {
+            end(
+                    ExitCode.REFUSED,
+                    "a node gave incarnation " + given + ", but " + held
+                            + " was used before: this is another cluster, so restart the agent");
+            return;
+        }
+        if (!known) {
+            stopWatching();
+            admission = Optional.of(new Admission(membership, addresses, agent.timer.now()));
+            if (agent.settings.joinsOnceOnly()) {
+                end(ExitCode.LEFT, "");
+                return;
+            }
+            agent.readers().lending.accepted(requestedNanos);
+            agent.application().onPolicy(membership.lease());
+            agent.onAdmitted(
+                    given,
+                    membership.view(),
+                    membership.monitor(),
+                    Boolean.TRUE.equals(membership.lease().outlasts()));
+            watch = Optional.of(new WatchStage(agent, given, membership.view(), isFirstView));
+        }
+        Optional<HeartbeatKey> key = key(membership.heartbeat());
+        if (key.isEmpty() && membership.heartbeat().mode().equals(HeartbeatMode.UDP.word())) {
+            agent.log.warnThrottled(
+                    "the node sent no key for heartbeats: the agent can't answer them, and the member will be removed");
+        }
+        network.adopt(given, key);
+        startWatching();
+    }
+
+    private static Optional<HeartbeatKey> key(JoinResponse.Heartbeat heartbeat) {
+        Integer id = heartbeat.keyId();
+        String key = heartbeat.key();
+        return id == null || key == null ? Optional.empty() : Optional.of(HeartbeatKey.of(id, key));
+    }
+
+    /** A late goodbye has been accepted, so a join need not wait any longer. */
+    void onLeaseReleased() {
+        if (isIn(joinStage)) {
+            slot.delayNext(Duration.ZERO);
+        }
+    }
+
+    /** A late goodbye ends the lease that the nodes have granted. */
+    void stopAnswering() {
+        network.stopAnswering();
+        // no ping can announce the removal any more
+        watch.ifPresent(one -> one.needStream(one.expectsNoWork()));
+    }
+
+    void onReplacedBy(long successor) {
+        lose(agent.snapshot().view(), "replaced");
+        admission = Optional.empty();
+        String reason = "incarnation " + successor + " has replaced it";
+        if (agent.settings.waitsWhenReplaced()) {
+            agent.log.warnThrottled("waiting until the name is free: " + reason);
+            joinAgain(rejoinBackoff.next());
+        } else {
+            endAsTakenAway(reason);
+        }
+    }
+
+    // ---- following
+
+    void startWatching() {
+        watchedSinceNanos = agent.timer.now();
+        enter(watch.orElseThrow().resume());
+    }
+
+    /** Closes all connections, and opens no stream for this long. */
+    void disconnectFor(Duration time) {
+        slot.cancel();
+        slot.delayNext(time);
+        network.disconnect();
+    }
+
+    /** The member may get work, so it needs its stream. */
+    public void expectWork() {
+        watch.ifPresent(WatchStage::expectWork);
+    }
+
+    /** The lease is back after an outage, so the nodes answer again. */
+    void onLeaseRegained() {
+        if (!isIdle()) {
+            watch.ifPresent(WatchStage::skipBackoff);
+            leadRequests.skipBackoff();
+            agent.shards().reports().skipBackoff();
+        }
+    }
+
+    /** Empty if work may depend on the agent's next request. */
+    public Optional<HelloHint> hint() {
+        return Optional.of(admission.isEmpty() ? HelloHint.NEWCOMER : HelloHint.IDLE)
+                .filter(_ -> isIdle() && !agent.leaseRelease().isPending());
+    }
+
+    /** Without a membership, the last one counts. */
+    boolean isIdle() {
+        return watch.map(WatchStage::expectsNoWork).orElse(wasIdle);
+    }
+
+    /** Part of {@link AgentState#advanceTo}. */
+    public void onTick() {
+        if (watch.isEmpty() || !agent.settings.isLeased()) {
+            return;
+        }
+        if (agent.candidacy().isVoid()) {
+            agent.log.warn("the cluster was recovered or restored: joining again");
+            joinAsNewInstance();
+        } else if (isIn(watch.get())) {
+            watch.get().onTick();
+        }
+    }
+
+    /** Only another join can show whether the incarnation is still a member. */
+    void verifyMembership() {
+        joinAgain(nextDelay(verifyBackoff));
+    }
+
+    private Duration nextDelay(Backoff backoff) {
+        if (agent.timer.since(watchedSinceNanos).compareTo(STABLE_TIME) > 0) {
+            backoff.reset();
+            watchedSinceNanos = agent.timer.now();
+        }
+        return backoff.next();
+    }
+
+    /** A node uses an unknown key, which only another join can provide. */
+    public void requestKey() {
+        if (watch.filter(this::isIn).isPresent()) {
+            joinAgain(Duration.ZERO);
+        }
+    }
+
+    /** A repeated join makes the nodes check whether the pod's application still runs. */
+    void repeatJoin() {
+        network.repeatJoin(joinStage.forSameInstance().request());
+    }
+
+    // ---- the end of an incarnation
+
+    void onRemoved(long view, String reason) {
+        boolean confirmed = watch.isPresent() && agent.snapshot().leaseEndsNanos() != null;
+        lose(view, reason);
+        if (reason.equals("replaced") && !agent.settings.waitsWhenReplaced()) {
+            endAsTakenAway("another instance has replaced it");
+        } else if (reason.equals("left")) {
+            endAsTakenAway("somebody else ended it");
+        } else {
+            enter(() -> Optional.of(new LifecycleAction.ProbeApplication()));
+            slot.delayNext(admission
+                    .flatMap(last -> delayIfUnreachable(last, confirmed, reason))
+                    .orElseGet(() -> nextDelay(rejoinBackoff)));
+        }
+    }
+
+    private void lose(long view, String reason) {
+        boolean wasMember = watch.isPresent();
+        stopWatching();
+        if (wasMember && reason.equals("left")) {
+            agent.onLeft();
+        } else if (wasMember) {
+            agent.onRemoved(view, reason);
+        }
+    }
+
+    private void stopWatching() {
+        wasIdle = isIdle();
+        network.stopAnswering();
+        watch = Optional.empty();
+        agent.shards().slot().cancel();
+    }
+
+    private Optional<Duration> delayIfUnreachable(Admission last, boolean confirmed, String reason) {
+        boolean isLeased = agent.settings.isLeased();
+        // the nodes confirm nothing to a member that they evict
+        HeartbeatOutcome ofLease = confirmed
+                ? HeartbeatOutcome.CONFIRMED
+                : reason.equals("evicted") ? HeartbeatOutcome.UNKNOWN : HeartbeatOutcome.NEVER_CONFIRMED;
+        HeartbeatOutcome heard = isLeased
+                ? ofLease
+                : reason.equals("crashed") ? HeartbeatOutcome.REMOVED_AS_CRASHED : HeartbeatOutcome.UNKNOWN;
+        Optional<Duration> pause =
+                unreachableBackoff.delayAfter(heard, agent.timer.since(last.nanos), last.membership.lease());
+        String address = last.addresses.heartbeatAddress();
+        String problem = isLeased
+                ? "no heartbeat got through at " + address + ". Let the nodes reach that address over UDP or TCP"
+                : "the application did not answer the nodes at " + address + ". Check that it listens there";
+        pause.ifPresent(time -> agent.log.warn(problem + ", or name another with --heartbeat-address, as behind NAT."
+                + " Joining again in " + Math.ceilDiv(time.toMillis(), 1_000) + " s"));
+        return pause;
+    }
+
+    /** @param failure empty if it answers, or if the agent can't tell */
+    public void onApplicationProbed(Optional<String> failure) {
+        if (slot.release()) {
+            return;
+        }
+        failure.ifPresentOrElse(
+                reason -> {
+                    agent.log.warnThrottled("waiting to join again until the application answers: " + reason);
+                    slot.delayNext(PROBE_INTERVAL);
+                },
+                this::joinAsNewInstance);
+    }
+
+    // ---- the end of the life
+
+    /** Leaves within a time limit. Only the first request counts. */
+    public void stop(Duration timeout) {
+        if (stopNanos.isEmpty()) {
+            stopNanos = OptionalLong.of(agent.timer.after(timeout));
+            slot.cancel();
+            agent.timer.signalChange();
+        }
+    }
+
+    void extendStop(long deadlineNanos) {
+        stopNanos = OptionalLong.of(Math.max(stopNanos.orElseThrow(), deadlineNanos));
+    }
+
+    /** When the agent gives up leaving. */
+    long stopDeadlineNanos() {
+        return agent.commands().waitsForNodes()
+                ? Math.max(stopNanos.orElseThrow(), agent.leaseRelease().grantedUntilNanos())
+                : stopNanos.orElseThrow();
+    }
+
+    boolean isStopping() {
+        return stopNanos.isPresent();
+    }
+
+    /** Whether the agent may exit after a stop. */
+    boolean pollEnded() {
+        boolean isLate = stopNanos.isPresent() && agent.timer.isDueElseWake(stopDeadlineNanos());
+        if (isLate && stage instanceof LeaveStage leaveStage) {
+            leaveStage.giveUp();
+        }
+        return end.isPresent() || isLate;
+    }
+
+    /** Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before that. */
+    private void leave() {
+        boolean isMember = watch.isPresent();
+
+        boolean withdraws = !isMember && isIn(joinStage) && joinStage.wasSent();
+        Optional<LeaseRelease.PromiseRecord> earlyRelease = agent.earlyRelease();
+        stopWatching();
+        agent.onLeft();
+        if (isMember || withdraws) {
+            enter(new LeaveStage(agent, withdraws, earlyRelease));
+        } else {
+            end(ExitCode.LEFT, "");
+        }
+    }
+
+    private void endAsTakenAway(String reason) {
+        end(
+                ExitCode.TAKEN_AWAY,
+                "the membership of " + agent.settings.group() + "/" + agent.settings.memberId() + " incarnation "
+                        + agent.snapshot().incarnation() + " is over: " + reason);
+    }
+
+    /** Ends without a goodbye. */
+    public void end(int exitCode, String message) {
+        LifecycleAction.End last = new LifecycleAction.End(exitCode, message);
+        stopWatching();
+        end = Optional.of(last);
+        enter(() -> Optional.of(last));
+    }
+}

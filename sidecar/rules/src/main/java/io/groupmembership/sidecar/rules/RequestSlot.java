@@ -1,0 +1,65 @@
+package io.groupmembership.sidecar.rules;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Lets one call be under way at a time, with pauses in between. */
+public final class RequestSlot {
+    private final WakeupTimer timer;
+    private boolean inFlight;
+    private boolean cancelled;
+    private Runnable abort = () -> {};
+    private long delayEndsNanos;
+
+    RequestSlot(WakeupTimer timer) {
+        this.timer = timer;
+        this.delayEndsNanos = timer.now();
+    }
+
+    boolean isInFlight() {
+        return inFlight;
+    }
+
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    boolean isFree() {
+        return !inFlight && timer.isDueElseWake(delayEndsNanos);
+    }
+
+    <T> Optional<T> acquire(Optional<T> call) {
+        inFlight = call.isPresent();
+        cancelled = false;
+        return call;
+    }
+
+    /** Sets how to abort the call that is under way. Its end must be reported all the same. */
+    public void setAbortAction(Runnable newAbort) {
+        abort = newAbort;
+        if (cancelled) {
+            abort.run();
+        }
+    }
+
+    /** Ends the call and the pause. */
+    void cancel() {
+        if (inFlight && !cancelled) {
+            cancelled = true;
+            abort.run();
+        }
+        delayNext(Duration.ZERO);
+    }
+
+    /** Returns whether the call was cancelled. */
+    boolean release() {
+        inFlight = false;
+        abort = () -> {};
+        timer.signalChange();
+        return cancelled;
+    }
+
+    void delayNext(Duration time) {
+        delayEndsNanos = timer.after(time);
+    }
+}

@@ -1,0 +1,45 @@
+package io.groupmembership.sidecar.rules;
+
+import io.groupmembership.protocol.lease.Candidacy;
+
+/**
+ * Whether a pod's release is known to work, so that Kubernetes may count the pod as ready. It is, once the pod has led
+ * and been ready for the trial's time without a break, and its liveness probes pass, or once the operator says that another pod of the release has.
+ */
+public final class RolloutTrial {
+    private final AgentState agent;
+    private boolean passed;
+
+    /** The run that works, and since when; 0 if none does. */
+    private long token;
+
+    private long sinceNanos;
+
+    RolloutTrial(AgentState agent) {
+        this.agent = agent;
+        this.passed = agent.settings.trial().isEmpty();
+    }
+
+    public void onPassedElsewhere() {
+        passed = true;
+    }
+
+    /** Ask after each change until it is true, so that no break goes unnoticed. */
+    public boolean pollPassed() {
+        if (passed) {
+            return true;
+        }
+        boolean works = agent.settings.role() == Candidacy.Role.UNCHECKED
+                || agent.application().isPassing();
+        long working = works ? agent.application().leaderToken() : 0;
+        if (working != token) {
+            token = working;
+            sinceNanos = agent.timer.now();
+        }
+        passed = token != 0
+                && agent.probes().areLive()
+                && agent.timer.isDueElseWake(
+                        sinceNanos + agent.settings.trial().orElseThrow().toNanos());
+        return passed;
+    }
+}

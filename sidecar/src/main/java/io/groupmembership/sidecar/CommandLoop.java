@@ -1,0 +1,76 @@
+package io.groupmembership.sidecar;
+
+import io.groupmembership.sidecar.command.ChildProcesses;
+import io.groupmembership.sidecar.command.CommandSpec;
+import io.groupmembership.sidecar.command.Supervisor;
+import io.groupmembership.sidecar.member.AsyncLineWriter;
+import io.groupmembership.sidecar.member.ErrorLog;
+import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.WorkerThread;
+import io.groupmembership.sidecar.rules.CommandController;
+import io.groupmembership.sidecar.rules.CommandRun;
+import io.groupmembership.sidecar.rules.ExitCode;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Carries out the orders of {@link CommandController} on the main thread, until the agent exits. */
+record CommandLoop(
+        LockedAgentState state,
+        CommandSpec spec,
+        Optional<Supervisor> supervisor,
+        AsyncLineWriter lines,
+        ErrorLog errors) {
+    /**
+     * Returns the exit code.
+     *
+     * @param membership runs on a thread of its own
+     */
+    int run(WorkerThread.Step membership) throws InterruptedException {
+        Thread.ofPlatform().name("membership").daemon().stackSize(512 * 1024).start(() -> runMembership(membership));
+        try {
+            while (true) {
+                switch (state.await(agent -> agent.commands().next())) {
+                    case CommandController.Instruction.Start start -> start(start);
+                    case CommandController.Instruction.Exit exit -> {
+                        if (!state.apply(agent -> agent.leaseRelease().isLeftToSupervisor())) {
+                            supervisor.ifPresent(Supervisor::dismiss);
+                        }
+                        return exit.code();
+                    }
+                }
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // the launchers end the commands when the agent exits, and the supervisor says goodbye
+            errors.warn("the agent failed: " + e);
+            return ExitCode.REFUSED;
+        }
+    }
+
+    private void runMembership(WorkerThread.Step membership) {
+        try {
+            membership.run();
+        } catch (InterruptedException | RuntimeException | OutOfMemoryError e) {
+            state.update(agent -> agent.lifecycle().end(ExitCode.REFUSED, "the agent failed: " + e));
+        }
+    }
+
+    private void start(CommandController.Instruction.Start instruction) throws InterruptedException {
+        CommandRun run = instruction.run();
+        if (!state.settings().hasDeadlines()) {
+            // on a terminal the command's output goes to the same place, so print earlier messages first
+            lines.awaitWritten(AsyncLineWriter.FLUSH_TIMEOUT);
+        }
+        try {
+            CommandRun.Launcher launcher = ChildProcesses.start(
+                    supervisor.map(one -> one.supervised(spec)).orElse(spec).with(instruction.variables()),
+                    instruction.deadlines(),
+                    remark -> state.update(_ -> run.warn(remark)),
+                    status -> state.update(_ -> run.onStatus(status)));
+            state.update(_ -> run.onStarted(launcher));
+        } catch (ChildProcesses.DeadlinePassedException e) {
+            state.update(_ -> run.onStartFailed(Optional.empty()));
+        } catch (IOException e) {
+            state.update(_ -> run.onStartFailed(Optional.of(ErrorLog.describe(e))));
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.groupmembership.sidecar;
+
+import io.groupmembership.protocol.Durations;
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.lease.StopSignal;
+import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.check.CheckOptions.Target;
+import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.WhileLeaderController;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the options that belong to {@code --while-leader}, {@code --per-shard} and {@code --check}. */
+record SupervisionOptionsReader(OptionsReader given) {
+    private static final Duration DEFAULT_STOP_TIME = Duration.ofSeconds(2);
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
+    private static final int MAX_FAILURES = 100;
+
+    /** It must fit into the launcher's first message. */
+    private static final int STOP_COMMAND_CHARACTERS = 2_000;
+
+    /** The scheme, the host with its port, and the rest. */
+    private static final Pattern URL = Pattern.compile("(\\w+)://([^/?#]*)(.*)", Pattern.DOTALL);
+
+    Optional<WhileLeaderController.Options> whileLeader() throws UsageException {
+        boolean orSkip = given.isSet("--or-skip");
+        if (!orSkip) {
+            refuseWithout("--or-skip", "--hold");
+        }
+        if (!given.isSet("--while-leader")) {
+            refuseWithout("--while-leader", "--or-skip");
+            if (!given.isSet("--per-shard")) {
+                refuseWithout(
+                        "--while-leader or --per-shard",
+                        "--stop-time",
+                        "--stop-signal",
+                        "--stop-target",
+                        "--stop-command");
+                if (given.value("--listen") == null) {
+                    refuseWithout("--while-leader, --per-shard or --listen", "--stop-grace");
+                }
+            }
+            return Optional.empty();
+        }
+        return Optional.of(new WhileLeaderController.Options(
+                duration("--stop-time", DEFAULT_STOP_TIME),
+                given.value("--stop-time") != null,
+                orSkip,
+                duration("--hold", Duration.ZERO)));
+    }
+
+    /** The stop time. */
+    Optional<Duration> perShard() throws UsageException {
+        if (!given.isSet("--per-shard")) {
+            refuseWithout("--per-shard", "--move-failing");
+            return Optional.empty();
+        }
+        if (given.isSet("--while-leader")) {
+            throw new UsageException("--per-shard: can't be combined with --while-leader");
+        }
+        return Optional.of(duration("--stop-time", DEFAULT_STOP_TIME));
+    }
+
+    /** @param sharesCpuLimit as the webhook says of a pod */
+    StopMethod stopMethod(boolean hasCommand, boolean sharesCpuLimit) throws UsageException {
+        String name = given.valueOr("--stop-signal", "TERM");
+        StopSignal signal = StopSignal.named(name)
+                .orElseThrow(() -> new UsageException("--stop-signal: must be " + StopSignal.NAMES + ", not '"
+                        + OptionsReader.printable(name) + "'"));
+        String target = given.valueOr("--stop-target", "all");
+        if (!target.equals("all") && !target.equals("first")) {
+            throw new UsageException(
+                    "--stop-target: must be all or first, not '" + OptionsReader.printable(target) + "'");
+        }
+        if (!hasCommand) {
+            refuseWithout("a command after --", "--stop-command");
+        }
+        Optional<String> command = Optional.ofNullable(given.value("--stop-command"));
+        if (command.filter(text -> text.isBlank() || text.length() > STOP_COMMAND_CHARACTERS)
+                .isPresent()) {
+            throw new UsageException("--stop-command: must have 1 to " + STOP_COMMAND_CHARACTERS + " characters");
+        }
+        return new StopMethod(
+                signal, target.equals("first"), duration("--stop-grace", Duration.ZERO), command, sharesCpuLimit);
+    }
+
+    Optional<CheckOptions> check() throws UsageException {
+        String text = given.value("--check");
+        if (text == null) {
+            refuseWithout(
+                    "--check",
+                    "--check-ca",
+                    "--check-host",
+                    "--check-interval",
+                    "--check-timeout",
+                    "--check-failures",
+                    "--check-start");
+            return Optional.empty();
+        }
+        Duration interval = duration("--check-interval", Duration.ofSeconds(1));
+        if (interval.compareTo(MIN_INTERVAL) < 0) {
+            throw new UsageException("--check-interval: must be at least " + MIN_INTERVAL.toMillis() + "ms");
+        }
+        return Optional.of(new CheckOptions(
+                target(text.strip()),
+                interval,
+                duration("--check-timeout", Duration.ofSeconds(2)),
+                failures(),
+                duration("--check-start", Duration.ofSeconds(30))));
+    }
+
+    private Target target(String text) throws UsageException {
+        Matcher url = URL.matcher(text);
+        String scheme = url.matches() ? url.group(1).toLowerCase(Locale.ROOT) : "";
+        if (!scheme.equals("https")) {
+            refuseWithout("an https:// check", "--check-ca");
+        }
+        if (!scheme.startsWith("http")) {
+            refuseWithout("an http:// or https:// check", "--check-host");
+        }
+        return switch (scheme) {
+            case "http", "https" -> http(scheme.equals("https"), url.group(2), url.group(3));
+            case "tcp" -> {
+                if (!List.of("", "/").contains(url.group(3))) {
+                    throw new UsageException("--check: tcp:// must end after the port");
+                }
+                yield new Target.Tcp(given.hostPort("--check", url.group(2)));
+            }
+            case "" -> {
+                if (text.isEmpty() || text.matches("[\\w.\\[\\]:-]*:\\d+(/\\S*)?")) {
+                    throw new UsageException("--check: must be a command, or begin with http://, https:// or tcp://");
+                }
+                yield new Target.Command(text);
+            }
+            default ->
+                throw new UsageException("--check: must begin with http://, https:// or tcp://, not " + scheme + "://");
+        };
+    }
+
+    private Target http(boolean tls, String place, String rest) throws UsageException {
+        if (!rest.matches("[!-~&&[^#]]{0,2000}")) {
+            throw new UsageException("--check: must have a path of printable ASCII; percent-encode other characters");
+        }
+        boolean hasPort = place.lastIndexOf(':') > place.lastIndexOf(']');
+        HostPort server = given.hostPort("--check", hasPort ? place : place + (tls ? ":443" : ":80"));
+        Optional<String> hostName = Optional.ofNullable(given.value("--check-host"));
+        if (!hostName.orElse("any").matches("[A-Za-z0-9][A-Za-z0-9._-]{0,252}")) {
+            throw new UsageException("--check-host: must be a host name, without a port");
+        }
+        Optional<Path> ca = given.file("--check-ca");
+        return new Target.Http(tls, server, rest.startsWith("/") ? rest : "/" + rest, hostName, ca);
+    }
+
+    private int failures() throws UsageException {
+        String text = given.valueOr("--check-failures", "3");
+        int failures = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
+        if (failures < 1 || failures > MAX_FAILURES) {
+            throw new UsageException("--check-failures: must be a number from 1 to " + MAX_FAILURES);
+        }
+        return failures;
+    }
+
+    private Duration duration(String flag, Duration otherwise) throws UsageException {
+        String text = given.value(flag);
+        try {
+            Duration duration = text == null ? otherwise : Duration.ofMillis(Durations.millis(text));
+            if (duration.compareTo(MAX_DURATION) > 0) {
+                throw new UsageException(flag + ": must be at most 24h");
+            }
+            return duration;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(flag + ": " + OptionsReader.printable(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void refuseWithout(String required, String... flags) throws UsageException {
+        for (String flag : flags) {
+            if (given.value(flag) != null) {
+                throw new UsageException(flag + ": requires " + required);
+            }
+        }
+    }
+}

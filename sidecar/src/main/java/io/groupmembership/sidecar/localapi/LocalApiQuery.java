@@ -1,0 +1,159 @@
+package io.groupmembership.sidecar.localapi;
+
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.ShardFailure;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.AgentSettings;
+import io.groupmembership.sidecar.rules.ReaderRegistry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The parameters of {@code /v1/self} and {@code /v1/shards}. Unknown ones are ignored, so that newer applications work with this agent. */
+final class LocalApiQuery {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+    private static final int MAX_TIMEOUT_SECONDS = 3_000;
+    /** Tolerance, because clocks have a limited resolution: a new process may seem to start slightly in the future. */
+    private static final Duration MAX_AHEAD = Duration.ofSeconds(1);
+
+    /** Its message names the parameter. */
+    static final class InvalidException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        InvalidException(String message) {
+            super(message);
+        }
+    }
+
+    private final Map<String, String> values = new HashMap<>();
+
+    LocalApiQuery(String query) {
+        for (String part : query.split("&", -1)) {
+            int equals = part.indexOf('=');
+            values.putIfAbsent(
+                    equals < 0 ? part : part.substring(0, equals), equals < 0 ? "" : part.substring(equals + 1));
+        }
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    boolean watches() throws InvalidException {
+        return isTrue("watch");
+    }
+
+    private boolean isTrue(String name) throws InvalidException {
+        return get(name, "true|false", "true or false").equals(Optional.of("true"));
+    }
+
+    /** {@link Promises#UNNAMED} if there is none. */
+    String reader() throws InvalidException {
+        return name("reader").orElse(Promises.UNNAMED);
+    }
+
+    ReaderRegistry.Work work() throws InvalidException {
+        if (has("job") && (!has("reader") || has("wait"))) {
+            throw new InvalidException("job requires reader, and can't be combined with wait");
+        }
+        return new ReaderRegistry.Work(name("job"), isTrue("grace") && has("reader"));
+    }
+
+    private Optional<String> name(String parameter) throws InvalidException {
+        return get(parameter, "[A-Za-z0-9._-]{1,64}", "1 to 64 letters, digits, dots, hyphens or underscores");
+    }
+
+    Set<Integer> failingShards() throws InvalidException {
+        String pattern = "([0-9]{1,5}(,[0-9]{1,5}){0," + (ShardFailure.MAX - 1) + "}+)?";
+        return get("failing", pattern, "at most " + ShardFailure.MAX + " shards, separated by commas").stream()
+                .filter(text -> !text.isEmpty())
+                .flatMap(text -> Stream.of(text.split(",", -1)))
+                .map(Integer::valueOf)
+                .collect(Collectors.toSet());
+    }
+
+    String requiredReader() throws InvalidException {
+        if (!has("reader")) {
+            throw new InvalidException("reader is required: the name in /v1/self?watch=true&reader=NAME");
+        }
+        return reader();
+    }
+
+    long receipt() throws InvalidException {
+        return Long.parseUnsignedLong(
+                get("acknowledge", "[0-9a-f]{1,16}", "the value of that field in an event")
+                        .orElseThrow(),
+                16);
+    }
+
+    long token(String name) throws InvalidException {
+        return Long.parseLong(get(name, "[0-9]{1,18}", "a fencing token").orElseThrow());
+    }
+
+    int capacity() throws InvalidException {
+        String rule = "0 to " + Limits.SHARDS;
+        int capacity =
+                get("capacity", "[0-9]{1,5}", rule).map(Integer::parseInt).orElse(Limits.SHARDS);
+        if (capacity > Limits.SHARDS) {
+            throw new InvalidException("capacity must be " + rule);
+        }
+        return capacity;
+    }
+
+    /** An empty value is like none, so that a client's first request can be like the others. */
+    OptionalLong version(String name) throws InvalidException {
+        return get(name, "[0-9]{0,18}", "the version of an answer").stream()
+                .filter(text -> !text.isEmpty())
+                .mapToLong(Long::parseLong)
+                .findFirst();
+    }
+
+    /** "member" or "leader". */
+    Optional<String> waitsFor() throws InvalidException {
+        Optional<String> goal = get("wait", "member|leader", "member or leader");
+        if (goal.isPresent() && watches()) {
+            throw new InvalidException("wait can't be combined with watch");
+        }
+        return goal;
+    }
+
+    Duration timeout() throws InvalidException {
+        String rule = "0 to " + MAX_TIMEOUT_SECONDS + " seconds, as in timeout=30";
+        Duration timeout = get("timeout", "[0-9]{1,4}s?", rule)
+                .map(text -> Duration.ofSeconds(Long.parseLong(text.replace("s", ""))))
+                .orElse(DEFAULT_TIMEOUT);
+        if (timeout.toSeconds() > MAX_TIMEOUT_SECONDS) {
+            throw new InvalidException("timeout must be " + rule);
+        }
+        return timeout;
+    }
+
+    /**
+     * A value that is not a number is ignored, as in earlier releases. So is any value outside a pod, where the
+     * application may have another clock.
+     */
+    OptionalLong startedNanos(AgentSettings settings, long nowNanos) throws InvalidException {
+        String text = values.getOrDefault("started", "");
+        if (!settings.isSidecar() || !text.matches("[0-9]{1,18}")) {
+            return OptionalLong.empty();
+        }
+        long started = Long.parseLong(text);
+        if (started - nowNanos > MAX_AHEAD.toNanos()) {
+            throw new InvalidException("started must not be later than now, in nanoseconds of CLOCK_BOOTTIME");
+        }
+        return OptionalLong.of(started);
+    }
+
+    private Optional<String> get(String name, String pattern, String rule) throws InvalidException {
+        String value = values.get(name);
+        if (value != null && !value.matches(pattern)) {
+            throw new InvalidException(name + " must be " + rule);
+        }
+        return Optional.ofNullable(value);
+    }
+}

@@ -1,0 +1,76 @@
+package io.groupmembership.sidecar.member;
+
+import io.groupmembership.sidecar.rules.AgentLog;
+import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes a sidecar's promises on to the next one of its pod. The file is in {@code /dev/shm}, which belongs to the pod
+ * and outlasts its containers. It is created only for groups that need it. Without it, the lease decides.
+ */
+public final class PodPromiseStore implements Consumer<PromiseRecord> {
+    private final File path;
+    private final AgentLog log;
+
+    /** Null until the first record is stored. */
+    private @Nullable PromiseFile file;
+
+    private boolean isUnusable;
+
+    /** @param podAndMember tells it from other members that share the directory, as pods with {@code hostIPC} do */
+    public PodPromiseStore(String podAndMember, AgentLog log) {
+        path = new File(
+                "/dev/shm/groupmembership-" + UUID.nameUUIDFromBytes(podAndMember.getBytes(StandardCharsets.UTF_8)));
+        this.log = log;
+    }
+
+    /** The last record of a sidecar that has ended. */
+    public Optional<PromiseRecord> ofPredecessor() {
+        try {
+            if (path.exists()) {
+                PromiseFile opened = open();
+                file = opened;
+                return opened.read();
+            }
+        } catch (IOException e) {
+            giveUp(e);
+        }
+        return Optional.empty();
+    }
+
+    private PromiseFile open() throws IOException {
+        PromiseFile opened = new PromiseFile(path);
+        if (!opened.lock()) {
+            throw new IOException("another agent of this pod has the same name");
+        }
+        return opened;
+    }
+
+    @Override
+    public void accept(PromiseRecord promise) {
+        try {
+            if (!isUnusable) {
+                file = file == null ? open() : file;
+                file.write(promise);
+            }
+        } catch (IOException e) {
+            // an earlier record would let the next sidecar speak too soon
+            if (file != null && !path.delete() && path.exists()) {
+                throw new UncheckedIOException(e);
+            }
+            giveUp(e);
+        }
+    }
+
+    private void giveUp(IOException e) {
+        isUnusable = true;
+        log.warn("if this sidecar restarts, the member waits for its whole lease: " + ErrorLog.describe(e));
+    }
+}

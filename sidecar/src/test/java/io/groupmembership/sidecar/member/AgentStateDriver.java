@@ -1,0 +1,139 @@
+package io.groupmembership.sidecar.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.AnnouncedAddresses;
+import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.JoinStage;
+import io.groupmembership.sidecar.rules.LifecycleAction;
+import io.groupmembership.sidecar.rules.MemberLifecycle;
+import io.groupmembership.sidecar.rules.MemberSnapshot;
+import io.groupmembership.sidecar.rules.WatchStage;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Plays the nodes for a board that has no membership thread. */
+public final class AgentStateDriver {
+    public static final AnnouncedAddresses ADDRESSES =
+            new AnnouncedAddresses("10.0.0.1:7000", "udp", "10.0.0.1:7118", false);
+
+    private static final Map<LockedAgentState, WatchStage> FOLLOWED = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The boards that have had the nodes check their pod. */
+    static final Set<LockedAgentState> CHECKED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private AgentStateDriver() {}
+
+    /** Accepts the join that is due, or a repeated one. */
+    public static void admit(LockedAgentState state, long incarnation, long view) {
+        state.update(agent -> {
+            if (!FOLLOWED.containsKey(state)) {
+                agent.lifecycle().begin(new MemberLifecycle.Network() {
+                    @Override
+                    public void repeatJoin(JoinStage.Request join) {
+                        CHECKED.add(state);
+                    }
+                });
+            }
+            agent.lifecycle().requestKey();
+            assertThat(acceptsJoin(state, agent, incarnation, view)).isTrue();
+        });
+    }
+
+    /** Whether the member has asked to join again. The join is accepted. */
+    public static boolean repeatsJoin(LockedAgentState state) {
+        return state.apply(agent -> acceptsJoin(
+                state, agent, agent.snapshot().incarnation(), agent.snapshot().view()));
+    }
+
+    private static boolean acceptsJoin(LockedAgentState state, AgentState agent, long incarnation, long view) {
+        JoinResponse answer = new JoinResponse(
+                "default",
+                "payments",
+                "a",
+                incarnation,
+                view,
+                "node-1",
+                new JoinResponse.Lease(5_000, 3),
+                new JoinResponse.Heartbeat("tcp", null, null));
+        boolean joined = false;
+        for (var action = agent.lifecycle().next();
+                action.isPresent();
+                action = agent.lifecycle().next()) {
+            switch (action.get()) {
+                case LifecycleAction.ProbeApplication _ -> agent.lifecycle().onApplicationProbed(Optional.empty());
+                case LifecycleAction.ChooseAddress choose -> choose.joinStage().onAddressChosen(ADDRESSES);
+                case LifecycleAction.Join join -> {
+                    join.joinStage().onAccepted(answer, true);
+                    joined = true;
+                }
+                case LifecycleAction.Watch follow -> {
+                    FOLLOWED.put(state, follow.watch());
+                    boolean _ = follow.watch().onStreamEnded(200, Optional.empty());
+                    return joined;
+                }
+                default -> throw new IllegalStateException(action.toString());
+            }
+        }
+        return joined;
+    }
+
+    public static void member(LockedAgentState state, long incarnation, long view, String leader) {
+        if (state.snapshot().incarnation() != incarnation) {
+            admit(state, incarnation, view);
+        }
+        view(state, view, leader.equals("a"), null);
+    }
+
+    public static void view(LockedAgentState state, long view, boolean leads, GroupEvent.@Nullable MemberEntry own) {
+        event(
+                state,
+                new GroupEvent(true, view, leads ? "a" : "b", state.snapshot().incarnation(), null, own, false));
+    }
+
+    /** The member is drained while it leads with this token. */
+    public static void drained(LockedAgentState state, long token) {
+        view(state, state.snapshot().view() + 1, true, new GroupEvent.MemberEntry(true, true, token));
+    }
+
+    public static void removed(LockedAgentState state) {
+        removed(state, 9, "crashed");
+    }
+
+    public static void removed(LockedAgentState state, long view, String reason) {
+        event(state, new GroupEvent(false, view, null, 0, reason, null, false));
+    }
+
+    private static void event(LockedAgentState state, GroupEvent event) {
+        boolean _ = state.apply(_ -> Objects.requireNonNull(FOLLOWED.get(state)).onEvent(event));
+    }
+
+    public static void confirmed(LockedAgentState state, long incarnation, long endsNanos, DatagramPath path) {
+        state.update(agent -> agent.onConfirmation(incarnation, endsNanos, path));
+    }
+
+    /** What a reader is told. */
+    public static MemberSnapshot toldTo(LockedAgentState state, OptionalLong startedNanos) {
+        return state.apply(agent ->
+                        agent.readers().open(Promises.UNNAMED, startedNanos).answer())
+                .orElseThrow()
+                .self();
+    }
+
+    /** What the agent would ask of the nodes now. */
+    public static Candidacy.Step next(LockedAgentState state) {
+        return state.apply(agent -> agent.candidacy().next(agent.snapshot().atNanos()));
+    }
+}
