@@ -12,7 +12,7 @@ import io.groupmembership.node.raft.ProcessExit;
 import io.groupmembership.node.raft.RecoveryCompletion;
 import io.groupmembership.node.raft.storage.OfflineBackup;
 import io.groupmembership.node.tls.NodeTls;
-import io.groupmembership.node.tls.PlainText;
+import io.groupmembership.node.tls.PlainTextGuard;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
@@ -158,7 +158,7 @@ public final class Main {
         if (!insecure.equals("true") && !insecure.equals("false")) {
             throw new InvalidSetupException("gm.insecure must be true or false, not '" + insecure + "'");
         }
-        PlainText.check(tls.isOn(), bind, insecure.equals("true"));
+        PlainTextGuard.check(tls.isOn(), bind, insecure.equals("true"));
     }
 
     private static int parsePort(String name, String text, int min, int max) {

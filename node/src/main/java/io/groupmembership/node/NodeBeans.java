@@ -1,7 +1,7 @@
 package io.groupmembership.node;
 
 import io.groupmembership.membership.detection.ClusterTiming;
-import io.groupmembership.node.http.HttpMemory;
+import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.ReloadingSecrets;

@@ -4,23 +4,23 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.node.access.EvictionCauses;
-import io.groupmembership.node.access.Pods;
+import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.detection.LeaderLoop;
 import io.groupmembership.node.detection.MonitorAssignments;
 import io.groupmembership.node.detection.PeerMessenger;
-import io.groupmembership.node.http.Connections;
+import io.groupmembership.node.http.connection.ConnectionLimiter;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.monitor.HeartbeatDetector;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.monitor.ProbeNetworks;
-import io.groupmembership.node.plans.LeadLoop;
-import io.groupmembership.node.plans.PlanLoop;
-import io.groupmembership.node.plans.ShardLoop;
-import io.groupmembership.node.plans.Successors;
+import io.groupmembership.node.plans.LeadPlannerLoop;
+import io.groupmembership.node.plans.PlannerLoop;
+import io.groupmembership.node.plans.ShardPlannerLoop;
+import io.groupmembership.node.plans.SuccessionRunner;
 import io.groupmembership.node.raft.RaftNode;
-import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.node.recent.AvailabilityTracker;
 import io.groupmembership.node.tls.NodeTls;
-import io.groupmembership.node.tls.PlainText;
+import io.groupmembership.node.tls.PlainTextGuard;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.ThisMachine;
 import io.quarkus.runtime.ShutdownEvent;
@@ -56,13 +56,13 @@ public class NodeLifecycle {
     private final NodeTls tls;
     private final NodeSettings settings;
     private final ProbeNetworks networks;
-    private final Pods pods;
-    private final MissedHeartbeats missed;
-    private final Successors successors;
+    private final PodSource pods;
+    private final AvailabilityTracker missed;
+    private final SuccessionRunner successors;
     private @Nullable HeartbeatDetector detector;
     private @Nullable LeaderLoop leaderLoop;
     private @Nullable PeerMessenger messenger;
-    private final List<PlanLoop<?>> plans;
+    private final List<PlannerLoop<?>> plans;
 
     @Inject
     public NodeLifecycle(
@@ -73,24 +73,24 @@ public class NodeLifecycle {
             NodeTls tls,
             NodeSettings settings,
             ProbeNetworks networks,
-            Pods pods,
-            MissedHeartbeats missed,
-            Successors successors) {
+            PodSource pods,
+            AvailabilityTracker missed,
+            SuccessionRunner successors) {
         this.successors = successors;
         this.networks = networks;
         this.pods = pods;
         this.missed = missed;
         this.identity = identity;
         this.raft = raft;
-        this.plans = List.of(new ShardLoop(raft, missed), new LeadLoop(raft, missed, successors));
+        this.plans = List.of(new ShardPlannerLoop(raft, missed), new LeadPlannerLoop(raft, missed, successors));
         this.timing = timing;
         this.keys = keys;
         this.tls = tls;
         this.settings = settings;
     }
 
-    void start(@Observes @Priority(LAST) StartupEvent event, Connections connections) throws IOException {
-        PlainText.warning(tls.isOn(), identity.bind(), settings.insecure()).ifPresent(LOG::warn);
+    void start(@Observes @Priority(LAST) StartupEvent event, ConnectionLimiter connections) throws IOException {
+        PlainTextGuard.warning(tls.isOn(), identity.bind(), settings.insecure()).ifPresent(LOG::warn);
         OpenFileLimit files = OpenFileLimit.ofThisProcess();
         if (files.maxStreams() < settings.maxWatchers()) {
             LOG.info(
@@ -123,10 +123,10 @@ public class NodeLifecycle {
         EvictionCauses causes =
                 new EvictionCauses(nodeId, pods, () -> raft.role().isLeader());
         raft.addListener(causes);
-        newLeaderLoop.setExplainer(causes::explained);
+        newLeaderLoop.setExplainer(causes::withCause);
         raft.start();
         newLeaderLoop.start();
-        plans.forEach(PlanLoop::start);
+        plans.forEach(PlannerLoop::start);
         LOG.info(
                 "{} of cluster {} serves {}, leases by {}",
                 identity.self().peerId(),
@@ -149,7 +149,7 @@ public class NodeLifecycle {
     }
 
     void stop(@Observes ShutdownEvent event) {
-        plans.forEach(PlanLoop::close);
+        plans.forEach(PlannerLoop::close);
         if (detector != null) {
             detector.stopBeating();
         }

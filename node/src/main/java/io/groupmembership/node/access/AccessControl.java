@@ -9,11 +9,11 @@ import java.util.function.LongSupplier;
  *
  * @param authority empty if access is open
  */
-public record AccessControl(Optional<Authority> authority, TokenBuckets perAddress, TokenBuckets perCaller) {
+public record AccessControl(Optional<AccessAuthority> authority, RateLimiter perAddress, RateLimiter perCaller) {
     /** Access is open: everyone may do everything. */
     public static AccessControl open() {
         LongSupplier never = () -> 0;
-        return new AccessControl(Optional.empty(), new TokenBuckets(1, never), new TokenBuckets(1, never));
+        return new AccessControl(Optional.empty(), new RateLimiter(1, never), new RateLimiter(1, never));
     }
 
     public boolean isOpen() {
@@ -21,7 +21,7 @@ public record AccessControl(Optional<Authority> authority, TokenBuckets perAddre
     }
 
     /** Whether a caller has a right. Built-in rights take precedence over the authority's. */
-    public CompletableFuture<AccessDecision> decide(Caller caller, Attributes wanted) {
+    public CompletableFuture<AccessDecision> decide(Caller caller, ResourceAttributes wanted) {
         return BuiltInRights.decide(caller, wanted)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> authority.orElseThrow().decide(caller, wanted));

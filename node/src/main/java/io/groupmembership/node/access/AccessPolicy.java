@@ -28,7 +28,7 @@ public final class AccessPolicy {
      */
     public record Rule(
             Set<String> users, Set<String> groups, Set<String> verbs, Set<String> resources, Set<String> namespaces) {
-        boolean allows(Caller caller, Attributes wanted) {
+        boolean allows(Caller caller, ResourceAttributes wanted) {
             return (has(users, caller.user()) || caller.groups().stream().anyMatch(group -> has(groups, group)))
                     && has(verbs, wanted.verb())
                     && has(resources, wanted.resource())
@@ -45,7 +45,8 @@ public final class AccessPolicy {
 
     public AccessPolicy(List<Token> tokens, List<Rule> rules) {
         tokens.forEach(token -> callers.put(
-                token.sha256(), new Caller(Caller.Proof.TOKEN, token.name(), "", token.groups(), Optional.empty())));
+                token.sha256(),
+                new Caller(Caller.CredentialType.TOKEN, token.name(), "", token.groups(), Optional.empty())));
         this.rules = List.copyOf(rules);
     }
 
@@ -54,7 +55,7 @@ public final class AccessPolicy {
         return Optional.ofNullable(callers.get(sha256(token)));
     }
 
-    public AccessDecision decide(Caller caller, Attributes wanted) {
+    public AccessDecision decide(Caller caller, ResourceAttributes wanted) {
         if (!caller.isAnonymous()) {
             for (Rule rule : rules) {
                 if (rule.allows(caller, wanted)) {

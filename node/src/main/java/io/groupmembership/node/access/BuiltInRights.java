@@ -1,7 +1,7 @@
 package io.groupmembership.node.access;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
-import io.groupmembership.node.access.Caller.Proof;
+import io.groupmembership.node.access.Caller.CredentialType;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,22 +11,22 @@ import java.util.Set;
  * rights, whatever their names.
  */
 final class BuiltInRights {
-    private static final Set<String> OF_NODES = Set.of("raft", "nodes", "metrics");
+    private static final Set<String> NODE_RESOURCES = Set.of("raft", "nodes", "metrics");
 
     private BuiltInRights() {}
 
-    static Optional<AccessDecision> decide(Caller caller, Attributes wanted) {
-        if (caller.proof() != Proof.CERTIFICATE) {
+    static Optional<AccessDecision> decide(Caller caller, ResourceAttributes wanted) {
+        if (caller.proof() != CredentialType.CERTIFICATE) {
             return Optional.empty();
         }
         if (caller.groups().contains(Caller.ADMINS)) {
             return Optional.of(new AccessDecision.Allow("an administrator"));
         }
-        if (caller.groups().contains(Caller.NODES) && !wanted.changes() && OF_NODES.contains(wanted.resource())) {
+        if (caller.groups().contains(Caller.NODES) && !wanted.isWrite() && NODE_RESOURCES.contains(wanted.resource())) {
             return Optional.of(new AccessDecision.Allow("a node"));
         }
         if (caller.groups().contains(Caller.METRICS)
-                && !wanted.changes()
+                && !wanted.isWrite()
                 && wanted.resource().equals("metrics")) {
             return Optional.of(new AccessDecision.Allow("collects metrics"));
         }

@@ -1,6 +1,6 @@
 package io.groupmembership.node.access;
 
-import io.groupmembership.node.access.Pods.Pod;
+import io.groupmembership.node.access.PodSource.PodIdentity;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,16 +11,16 @@ import java.util.Set;
  * @param uid distinguishes two users with the same name; empty if the kind of credentials has none
  * @param pod the pod that the token is bound to
  */
-public record Caller(Proof proof, String user, String uid, Set<String> groups, Optional<Pod> pod) {
+public record Caller(CredentialType proof, String user, String uid, Set<String> groups, Optional<PodIdentity> pod) {
     public static final String NODES = "groupmembership.io:nodes";
     public static final String METRICS = "groupmembership.io:metrics";
     public static final String ADMINS = "groupmembership.io:admins";
 
     public static final Caller ANONYMOUS =
-            new Caller(Proof.NONE, "system:anonymous", "", Set.of("system:unauthenticated"), Optional.empty());
+            new Caller(CredentialType.NONE, "system:anonymous", "", Set.of("system:unauthenticated"), Optional.empty());
 
     /** The kind of credentials. */
-    public enum Proof {
+    public enum CredentialType {
         NONE,
         CERTIFICATE,
         TOKEN,
@@ -33,17 +33,17 @@ public record Caller(Proof proof, String user, String uid, Set<String> groups, O
     }
 
     public boolean isAnonymous() {
-        return proof == Proof.NONE;
+        return proof == CredentialType.NONE;
     }
 
     /** A unique id of the caller, the key for everything that is kept per caller. */
     public String id() {
         return proof.name().charAt(0) + ":" + user + "\n" + uid + "\n"
-                + pod.map(Pod::uid).orElse("");
+                + pod.map(PodIdentity::uid).orElse("");
     }
 
     /** The caller's name for logs and messages. */
-    public String described() {
+    public String description() {
         return pod.map(one -> user + " (pod " + one.name() + ")").orElse(user);
     }
 }

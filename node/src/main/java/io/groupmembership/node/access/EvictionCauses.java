@@ -11,7 +11,7 @@ import io.groupmembership.membership.pod.ObservedPod;
 import io.groupmembership.membership.pod.PodJoinDecision;
 import io.groupmembership.membership.pod.PodRunRules.RunStatus;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.access.Pods.Look;
+import io.groupmembership.node.access.PodSource.PodLookup;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.protocol.PodRun;
 import java.util.List;
@@ -29,14 +29,14 @@ public final class EvictionCauses implements StateListener {
     private static final String POD = "pod";
 
     private final String nodeId;
-    private final Pods pods;
+    private final PodSource pods;
     private final BooleanSupplier leads;
 
     /** By incarnation, until the member is gone. */
     private final Map<Long, Optional<Probe>> causes = new ConcurrentHashMap<>();
 
     /** @param leads whether this node leads the cluster */
-    public EvictionCauses(String nodeId, Pods pods, BooleanSupplier leads) {
+    public EvictionCauses(String nodeId, PodSource pods, BooleanSupplier leads) {
         this.nodeId = nodeId;
         this.pods = pods;
         this.leads = leads;
@@ -61,19 +61,20 @@ public final class EvictionCauses implements StateListener {
         // not on this thread, which applies the log
         Thread.ofVirtual().name("gm-eviction-cause").start(() -> {
             if (leads.getAsBoolean()) {
-                Look look = pods.look(group.namespace(), member.memberId()).join();
-                causes.replace(member.incarnation(), cause(look, group, member.spec()));
+                PodLookup lookup =
+                        pods.lookUp(group.namespace(), member.memberId()).join();
+                causes.replace(member.incarnation(), cause(lookup, group, member.spec()));
             }
         });
     }
 
-    private Optional<Probe> cause(Look look, GroupKey group, MemberSpec member) {
-        return switch (look) {
-            case Look.Seen(ObservedPod pod)
+    private Optional<Probe> cause(PodLookup lookup, GroupKey group, MemberSpec member) {
+        return switch (lookup) {
+            case PodLookup.Found(ObservedPod pod)
             when PodJoinDecision.belongsTo(member, pod) && !pod.deleting() ->
                 finding(nodeId, PodJoinDecision.status(pod, group.name(), member));
-            case Look.Seen _, Look.Gone _ -> Optional.of(new Probe(nodeId, POD, "its pod was deleted"));
-            case Look.NotAllowed _, Look.Unanswered _ -> Optional.empty();
+            case PodLookup.Found _, PodLookup.NotFound _ -> Optional.of(new Probe(nodeId, POD, "its pod was deleted"));
+            case PodLookup.NotAllowed _, PodLookup.Unavailable _ -> Optional.empty();
         };
     }
 
@@ -88,7 +89,7 @@ public final class EvictionCauses implements StateListener {
     }
 
     /** The same removal, with the cause as its first evidence if it is known. */
-    public Command.Removal explained(Command.Removal target) {
+    public Command.Removal withCause(Command.Removal target) {
         Optional<Probe> cause = causes.getOrDefault(target.incarnation(), Optional.empty());
         if (cause.isEmpty()) {
             return target;

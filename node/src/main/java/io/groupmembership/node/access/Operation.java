@@ -42,13 +42,13 @@ public record Operation(
     }
 
     /** The right that a call of this operation needs. */
-    public Attributes attributes(Map<String, String> parameters, boolean watch) {
+    public ResourceAttributes attributes(Map<String, String> parameters, boolean watch) {
         String name = String.join(
                 "/",
                 nameOf.stream()
                         .map(parameter -> parameters.getOrDefault(parameter, ""))
                         .toList());
-        return new Attributes(
+        return new ResourceAttributes(
                 watch && watchable ? "watch" : verb, resource, parameters.getOrDefault("namespace", ""), name);
     }
 }

@@ -23,7 +23,7 @@ public final class Operations {
     private static final String OWN_SHARDS = GROUP + "/members/{memberId}/shards";
 
     /** At the clients' port. */
-    public static final Operations OF_CLIENTS = new Operations(List.of(
+    public static final Operations CLIENT_PORT = new Operations(List.of(
             Operation.open("GET", "/"),
             Operation.open("GET", "/page/{file*}"),
             Operation.open("GET", "/q/health"),
@@ -79,7 +79,7 @@ public final class Operations {
             Operation.of("DELETE", KEY_IF_OWNER, "delete", "keys", "key")));
 
     /** At the admin port. */
-    public static final Operations OF_ADMINISTRATORS = new Operations(List.of(
+    public static final Operations ADMIN_PORT = new Operations(List.of(
             Operation.of("GET", "/v1/raft", "get", "raft"),
             Operation.of("GET", "/v1/backup", "get", "backups"),
             Operation.of("POST", "/v1/policy/check", "get", "policies"),
@@ -105,8 +105,8 @@ public final class Operations {
     /** All resources that a right can be granted for. */
     public static SortedSet<String> resources() {
         SortedSet<String> resources = new TreeSet<>();
-        OF_CLIENTS.operations.forEach(operation -> resources.add(operation.resource()));
-        OF_ADMINISTRATORS.operations.forEach(operation -> resources.add(operation.resource()));
+        CLIENT_PORT.operations.forEach(operation -> resources.add(operation.resource()));
+        ADMIN_PORT.operations.forEach(operation -> resources.add(operation.resource()));
         resources.remove("");
         return resources;
     }
@@ -132,7 +132,7 @@ public final class Operations {
      *
      * @param path decoded, with or without a slash at its beginning
      */
-    public Optional<String> allowed(String path) {
+    public Optional<String> allowedMethods(String path) {
         List<String> segments = Operation.segments(path.startsWith("/") ? path : "/" + path);
         String methods = operations.stream()
                 .filter(operation -> parameters(operation.template(), segments).isPresent())

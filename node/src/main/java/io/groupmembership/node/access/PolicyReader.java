@@ -49,12 +49,12 @@ public final class PolicyReader {
     private PolicyReader() {}
 
     /** The field parses, but its value is invalid. */
-    private static final class WrongField extends RuntimeException {
+    private static final class InvalidFieldException extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final String at;
         private final String phrase;
 
-        WrongField(String at, String phrase) {
+        InvalidFieldException(String at, String phrase) {
             super(at + " " + phrase, null, false, false);
             this.at = at;
             this.phrase = phrase;
@@ -66,7 +66,7 @@ public final class PolicyReader {
         Content content = content(text);
         try {
             return policy(content);
-        } catch (WrongField e) {
+        } catch (InvalidFieldException e) {
             throw new PolicyException(e.at + " (line " + lineOf(text, e.at) + ") " + e.phrase);
         }
     }
@@ -91,39 +91,40 @@ public final class PolicyReader {
     }
 
     private static AccessPolicy.Token token(String at, @Nullable TokenEntry entry) {
-        TokenEntry token = present(at, entry);
-        String name = present(at + ".name", token.name);
+        TokenEntry token = required(at, entry);
+        String name = required(at + ".name", token.name);
         check(
                 !name.isBlank() && !name.startsWith("system:"),
                 at + ".name",
                 "must be a name that does not begin with 'system:'");
-        String sha256 = present(at + ".sha256", token.sha256).strip().toLowerCase(Locale.ROOT);
+        String sha256 = required(at + ".sha256", token.sha256).strip().toLowerCase(Locale.ROOT);
         check(SHA256.matcher(sha256).matches(), at + ".sha256", "must be the token's SHA-256, 64 hexadecimal digits");
         return new AccessPolicy.Token(name, sha256, words(at + ".groups", token.groups));
     }
 
     private static AccessPolicy.Rule rule(String at, @Nullable RuleEntry entry) {
-        RuleEntry rule = present(at, entry);
+        RuleEntry rule = required(at, entry);
         Set<String> users = words(at + ".users", rule.users);
         Set<String> groups = words(at + ".groups", rule.groups);
         check(!users.isEmpty() || !groups.isEmpty(), at + ".users", "or groups is required");
-        Set<String> verbs = some(at + ".verbs", rule.verbs);
+        Set<String> verbs = nonEmptyWords(at + ".verbs", rule.verbs);
         check(VERBS.containsAll(verbs), at + ".verbs", "must be from get, list, watch, create, update, delete and *");
-        Set<String> resources = some(at + ".resources", rule.resources);
+        Set<String> resources = nonEmptyWords(at + ".resources", rule.resources);
         check(
-                Operations.resources().containsAll(without(resources)),
+                Operations.resources().containsAll(withoutWildcard(resources)),
                 at + ".resources",
                 "must be from " + Operations.resources() + " and *");
-        return new AccessPolicy.Rule(users, groups, verbs, resources, some(at + ".namespaces", rule.namespaces));
+        return new AccessPolicy.Rule(
+                users, groups, verbs, resources, nonEmptyWords(at + ".namespaces", rule.namespaces));
     }
 
-    private static Set<String> without(Set<String> resources) {
+    private static Set<String> withoutWildcard(Set<String> resources) {
         Set<String> named = new HashSet<>(resources);
         named.remove("*");
         return named;
     }
 
-    private static Set<String> some(String at, @Nullable List<@Nullable String> list) {
+    private static Set<String> nonEmptyWords(String at, @Nullable List<@Nullable String> list) {
         Set<String> words = words(at, list);
         check(!words.isEmpty(), at, "is required");
         return words;
@@ -133,22 +134,22 @@ public final class PolicyReader {
         Set<String> words = new HashSet<>();
         if (list != null) {
             for (int i = 0; i < list.size(); i++) {
-                words.add(present(at + "[" + i + "]", list.get(i)));
+                words.add(required(at + "[" + i + "]", list.get(i)));
             }
         }
         return words;
     }
 
-    private static <T> T present(String at, @Nullable T value) {
+    private static <T> T required(String at, @Nullable T value) {
         if (value == null) {
-            throw new WrongField(at, "is required");
+            throw new InvalidFieldException(at, "is required");
         }
         return value;
     }
 
-    private static void check(boolean good, String at, String phrase) {
-        if (!good) {
-            throw new WrongField(at, phrase);
+    private static void check(boolean valid, String at, String phrase) {
+        if (!valid) {
+            throw new InvalidFieldException(at, phrase);
         }
     }
 

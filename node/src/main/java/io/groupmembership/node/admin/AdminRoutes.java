@@ -6,16 +6,16 @@ import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.api.groups.PolicyValidation;
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.AccessGuard;
-import io.groupmembership.node.http.CollectedBody;
-import io.groupmembership.node.http.ProblemResponses;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.Quota;
-import io.groupmembership.node.http.RequestBody;
+import io.groupmembership.node.api.state.StateWriter;
 import io.groupmembership.node.http.RequestGate;
-import io.groupmembership.node.http.RequestId;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.auth.AccessGuard;
+import io.groupmembership.node.http.body.BodyCollector;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.memory.Quota;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.RequestId;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.FormRequestDecision;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -61,7 +61,7 @@ class AdminRoutes {
     private final AccessGuard guard;
     private final BackupRoute backup;
     private final ClusterTiming timing;
-    private final Writes writes;
+    private final StateWriter writes;
 
     AdminRoutes(
             Replica replica,
@@ -70,7 +70,7 @@ class AdminRoutes {
             AccessGuard guard,
             BackupRoute backup,
             ClusterTiming timing,
-            Writes writes) {
+            StateWriter writes) {
         this.writes = writes;
         this.backup = backup;
         this.timing = timing;
@@ -85,10 +85,10 @@ class AdminRoutes {
         router.route().handler(this::admit).failureHandler(AdminRoutes::fail);
         if (!guard.isOpen()) {
             router.route()
-                    .handler(http -> guard.admit(http, Operations.OF_ADMINISTRATORS))
+                    .handler(http -> guard.admit(http, Operations.ADMIN_PORT))
                     .failureHandler(AdminRoutes::fail);
         }
-        RequestBody.collect(router.route(), BODY_BYTES);
+        BodyCollector.collect(router.route(), BODY_BYTES);
         serve(
                 router,
                 "/v1/raft",
@@ -218,7 +218,7 @@ class AdminRoutes {
         RequestGate.ambiguity(http.request())
                 .ifPresentOrElse(
                         problem -> ProblemResponses.send(http, problem),
-                        () -> RequestBody.reserve(http, bodies, BODY_BYTES));
+                        () -> BodyCollector.reserve(http, bodies, BODY_BYTES));
     }
 
     private static void fail(RoutingContext http) {
@@ -231,7 +231,7 @@ class AdminRoutes {
 
         /**
          * @return what to write to the volume; empty if the volume already says the same
-         * @throws io.groupmembership.node.http.ProblemException 400 for an invalid field, 409 if the volume says otherwise
+         * @throws io.groupmembership.node.http.problem.ProblemException 400 for an invalid field, 409 if the volume says otherwise
          */
         static Optional<ClusterFormation> decide(VolumeMetadata volume, FormRequest request) {
             return switch (FormRequestDecision.of(volume, request)) {

@@ -2,9 +2,9 @@ package io.groupmembership.node.admin;
 
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.SnapshotCodec;
-import io.groupmembership.node.http.ProblemResponses;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeOwner;
 import io.groupmembership.node.raft.replica.Replica;

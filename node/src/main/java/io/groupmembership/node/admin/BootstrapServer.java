@@ -7,10 +7,10 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.admin.AdminRoutes.FormRequests;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.RequestId;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.RequestId;
+import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.VolumeMetadata;
@@ -58,9 +58,9 @@ public final class BootstrapServer implements AutoCloseable {
         this.volume = volume;
         this.self = ports.of(volume.nodeId(), volume.peerId(), host);
         this.backup = new UploadedBackup(dataDirectory);
-        this.admin = open(bind, ports.admin(), tls.waitingForAdministrators());
+        this.admin = open(bind, ports.admin(), tls.bootstrapAdminPort());
         try {
-            this.clients = open(bind, ports.http(), tls.waitingForClients());
+            this.clients = open(bind, ports.http(), tls.bootstrapClientPort());
         } catch (IOException e) {
             admin.stop(0);
             throw e;

@@ -1,7 +1,7 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.ConfigurationRequest;

@@ -1,7 +1,7 @@
 package io.groupmembership.node.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.raft.storage.BackupImport;
@@ -63,7 +63,7 @@ final class UploadedBackup {
     /**
      * Keeps a backup; durable when this returns. Receiving the same one again changes nothing.
      *
-     * @throws io.groupmembership.node.http.ProblemException 400 if no cluster can begin from it, 409 if there is another
+     * @throws io.groupmembership.node.http.problem.ProblemException 400 if no cluster can begin from it, 409 if there is another
      */
     void receive(InputStream body, long recoveryEpoch) throws IOException {
         Path temporary = backup.resolveSibling(backup.getFileName() + ".part");
@@ -121,7 +121,7 @@ final class UploadedBackup {
      * Call this before the volume is formed. A founder starts as if gm restore had made its directory. Any other node
      * gets its state from the cluster, and discards the backup.
      *
-     * @throws io.groupmembership.node.http.ProblemException 409 if the founder would lose its backup
+     * @throws io.groupmembership.node.http.problem.ProblemException 409 if the founder would lose its backup
      */
     void beforeForming(ClusterFormation formation, ClusterFile.Node self) throws IOException {
         Optional<Restored> stored = stored();

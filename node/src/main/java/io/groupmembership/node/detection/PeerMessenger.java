@@ -11,10 +11,10 @@ import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorListener;
-import io.groupmembership.node.plans.Successors;
+import io.groupmembership.node.plans.SuccessionRunner;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.progress.Subsystem;
-import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.node.recent.AvailabilityTracker;
 import io.groupmembership.protocol.heartbeat.Availability;
 import java.time.Duration;
 import java.util.List;
@@ -43,8 +43,8 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private final Duration tick;
     private final RaftNode raft;
     private final LeaderLoop leaderLoop;
-    private final MissedHeartbeats missed;
-    private final Successors successors;
+    private final AvailabilityTracker missed;
+    private final SuccessionRunner successors;
     private final ThreadPoolExecutor sender;
     private volatile @Nullable FailureDetector detector;
 
@@ -55,8 +55,8 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             ClusterTiming timing,
             RaftNode raft,
             LeaderLoop leaderLoop,
-            MissedHeartbeats missed,
-            Successors successors) {
+            AvailabilityTracker missed,
+            SuccessionRunner successors) {
         this.successors = successors;
         this.missed = missed;
         this.nodeId = nodeId;
@@ -76,7 +76,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
 
     public void setDetector(FailureDetector failureDetector) {
         detector = failureDetector;
-        missed.probeWith(member -> failureDetector.probe(member, FailureDetector.THIS_NODE));
+        missed.setProber(member -> failureDetector.probe(member, FailureDetector.THIS_NODE));
     }
 
     // ---- findings of this node
@@ -140,15 +140,15 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             successors.run(succession ->
                     sendInChunks(succession.onDisconnected(members, current::onReplaceable), chunk -> {
                         sendProbeRequests(chunk);
-                        chunk.forEach(one ->
-                                missed.found(one.incarnation(), members.getOrDefault(one, Availability.DISCONNECTED)));
+                        chunk.forEach(one -> missed.onProbeResult(
+                                one.incarnation(), members.getOrDefault(one, Availability.DISCONNECTED)));
                     }));
         }
     }
 
     @Override
     public void onAvailability(Map<Long, Availability> answers) {
-        sender.execute(() -> answers.forEach(missed::found));
+        sender.execute(() -> answers.forEach(missed::onProbeResult));
     }
 
     @Override
@@ -201,7 +201,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     /** Records the questions for the log and the page. */
     private void recordMissed(PeerMessage.ProbeRequests questions) {
         raft.read(state -> {
-            missed.asked(questions, state, System.nanoTime());
+            missed.onMonitorReport(questions, state, System.nanoTime());
             return questions;
         });
     }

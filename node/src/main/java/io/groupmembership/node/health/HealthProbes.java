@@ -1,7 +1,7 @@
 package io.groupmembership.node.health;
 
 import io.groupmembership.node.NodeSettings;
-import io.groupmembership.node.http.Shutdown;
+import io.groupmembership.node.http.ShutdownSignal;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.netty.util.concurrent.EventExecutor;
 import io.quarkus.runtime.ShutdownEvent;
@@ -41,7 +41,7 @@ class HealthProbes {
             @Observes StartupEvent event,
             NodeSettings settings,
             NodeIdentity identity,
-            Shutdown shutdown,
+            ShutdownSignal shutdown,
             @Liveness LivenessCheck live,
             @Readiness ReadinessCheck ready) {
         server = settings.healthPort()

@@ -1,6 +1,15 @@
 package io.groupmembership.node.http;
 
 import io.groupmembership.node.access.Operations;
+import io.groupmembership.node.http.auth.AccessGuard;
+import io.groupmembership.node.http.body.BodyCollector;
+import io.groupmembership.node.http.memory.HttpMemory;
+import io.groupmembership.node.http.memory.Quota;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.PathValidation;
+import io.groupmembership.node.http.request.RequestId;
+import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.Limits;
 import io.vertx.core.http.HttpHeaders;
@@ -30,12 +39,12 @@ public class RequestGate {
 
     private static final int LAST = Integer.MAX_VALUE;
 
-    private final Shutdown shutdown;
+    private final ShutdownSignal shutdown;
     private final Replica replica;
     private final AccessGuard guard;
     private final HttpMemory memory;
 
-    RequestGate(Shutdown shutdown, Replica replica, AccessGuard guard, HttpMemory memory) {
+    RequestGate(ShutdownSignal shutdown, Replica replica, AccessGuard guard, HttpMemory memory) {
         this.memory = memory;
         this.guard = guard;
         this.replica = replica;
@@ -48,13 +57,13 @@ public class RequestGate {
             // before bodies are collected, so that those of unauthorized callers are not buffered
             router.route()
                     .order(FIRST + 1)
-                    .handler(http -> guard.admit(http, Operations.OF_CLIENTS))
+                    .handler(http -> guard.admit(http, Operations.CLIENT_PORT))
                     .failureHandler(RequestGate::fail);
         }
         Route withBodies = router.route("/v1/*").order(FIRST + 2);
-        RequestBody.COLLECTED.forEach(withBodies::method);
-        RequestBody.collect(withBodies, Limits.BODY_BYTES);
-        router.route(HttpMethod.OPTIONS, "/v1/*").order(FIRST + 3).handler(RequestGate::tellMethods);
+        BodyCollector.METHODS_WITH_BODY.forEach(withBodies::method);
+        BodyCollector.collect(withBodies, Limits.BODY_BYTES);
+        router.route(HttpMethod.OPTIONS, "/v1/*").order(FIRST + 3).handler(RequestGate::sendAllowedMethods);
         // requests that the router itself refuses reach no route
         router.errorHandler(400, RequestGate::fail).errorHandler(500, RequestGate::fail);
         router.route().order(LAST).handler(http -> ProblemResponses.send(http, Problems.ofStatus(404)));
@@ -76,11 +85,11 @@ public class RequestGate {
             ProblemResponses.send(
                     http, Problems.unavailable("the cluster is being formed or recovered: this node can't answer yet"));
         } else {
-            RequestBody.reserve(http, roomFor(http.request()), Limits.BODY_BYTES);
+            BodyCollector.reserve(http, quotaFor(http.request()), Limits.BODY_BYTES);
         }
     }
 
-    private Quota roomFor(HttpServerRequest request) {
+    private Quota quotaFor(HttpServerRequest request) {
         return request.method().equals(HttpMethod.POST)
                         && HANDOVER.matcher(request.path()).matches()
                 ? memory.handovers()
@@ -91,13 +100,13 @@ public class RequestGate {
     public static Optional<ProblemException> ambiguity(HttpServerRequest request) {
         return request.headers().getAll(HttpHeaders.HOST).size() > 1
                 ? Optional.of(Problems.ofStatus(400))
-                : PathRules.problem(Optional.ofNullable(request.path()).orElse(""))
+                : PathValidation.problem(Optional.ofNullable(request.path()).orElse(""))
                         .map(Problems::invalidPath);
     }
 
-    private static void tellMethods(RoutingContext http) {
-        Operations.OF_CLIENTS
-                .allowed(AccessGuard.decoded(http.request().path()))
+    private static void sendAllowedMethods(RoutingContext http) {
+        Operations.CLIENT_PORT
+                .allowedMethods(AccessGuard.decoded(http.request().path()))
                 .ifPresentOrElse(
                         allow -> http.response()
                                 .setStatusCode(204)

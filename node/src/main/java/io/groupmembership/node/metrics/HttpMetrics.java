@@ -1,8 +1,8 @@
 package io.groupmembership.node.metrics;
 
-import io.groupmembership.node.http.Connections;
-import io.groupmembership.node.http.HttpMemory;
-import io.groupmembership.node.http.Quota;
+import io.groupmembership.node.http.connection.ConnectionLimiter;
+import io.groupmembership.node.http.memory.HttpMemory;
+import io.groupmembership.node.http.memory.Quota;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -12,16 +12,16 @@ import jakarta.inject.Singleton;
 @Singleton
 class HttpMetrics implements MeterBinder {
     private final HttpMemory memory;
-    private final Connections connections;
+    private final ConnectionLimiter connections;
 
-    HttpMetrics(HttpMemory memory, Connections connections) {
+    HttpMetrics(HttpMemory memory, ConnectionLimiter connections) {
         this.connections = connections;
         this.memory = memory;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder("gm.tls.handshakes.waiting", connections, Connections::waitingHandshakes)
+        Gauge.builder("gm.tls.handshakes.waiting", connections, ConnectionLimiter::waitingHandshakes)
                 .description("New connections that wait because the node is busy")
                 .register(registry);
         memory.byName().forEach((use, quota) -> {

@@ -2,7 +2,7 @@ package io.groupmembership.node.metrics;
 
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.api.groups.EncodedBodies;
+import io.groupmembership.node.api.groups.JsonBodyEncoder;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.replica.RaftStatus;
@@ -32,9 +32,9 @@ class NodeMetrics implements MeterBinder {
     private final Replica replica;
     private final NodeIdentity identity;
     private final WatchStats watches;
-    private final EncodedBodies bodies;
+    private final JsonBodyEncoder bodies;
 
-    NodeMetrics(Replica replica, NodeIdentity identity, WatchStats watches, EncodedBodies bodies) {
+    NodeMetrics(Replica replica, NodeIdentity identity, WatchStats watches, JsonBodyEncoder bodies) {
         this.replica = replica;
         this.identity = identity;
         this.watches = watches;
@@ -87,7 +87,7 @@ class NodeMetrics implements MeterBinder {
         counter(registry, "gm.watch.events", "Events written to streams", WatchStats::events);
         counter(registry, "gm.watch.resets", "Streams that had to start over", WatchStats::resets);
         counter(registry, "gm.watch.catch.ups", "Catch-ups of streams from the history", WatchStats::catchUps);
-        Gauge.builder("gm.answers.encoded", bodies, EncodedBodies::reservedBytes)
+        Gauge.builder("gm.answers.encoded", bodies, JsonBodyEncoder::reservedBytes)
                 .description("Large answers being sent")
                 .baseUnit("bytes")
                 .register(registry);

@@ -1,6 +1,6 @@
 package io.groupmembership.node.metrics;
 
-import io.groupmembership.node.recent.CurrentProblems;
+import io.groupmembership.node.recent.GroupProblemTracker;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -15,18 +15,18 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** The worst problems of groups. Its regular scan also lets {@link CurrentProblems} notice when they begin and end. */
+/** The worst problems of groups. Its regular scan also lets {@link GroupProblemTracker} notice when they begin and end. */
 @Singleton
 class ProblemMetrics implements MeterBinder {
 
     private static final int MAX_SERIES = 100;
     private static final long PERIOD_SECONDS = 2;
 
-    private final CurrentProblems problems;
+    private final GroupProblemTracker problems;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("gm-problem-metrics").factory());
 
-    ProblemMetrics(CurrentProblems problems) {
+    ProblemMetrics(GroupProblemTracker problems) {
         this.problems = problems;
     }
 

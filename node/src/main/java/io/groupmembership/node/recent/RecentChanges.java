@@ -23,14 +23,14 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * The latest {@value #MOST} changes of all groups with their times. The replicated history has no times: this node
+ * The latest {@value #MAX_CHANGES} changes of all groups with their times. The replicated history has no times: this node
  * records them as it applies entries. For changes from a snapshot, it only knows the times of removals and of each
  * group's newest view.
  */
 @ApplicationScoped
 public class RecentChanges implements StateListener {
-    static final int MOST = 4_096;
-    private static final int NAMED = 3;
+    static final int MAX_CHANGES = 4_096;
+    private static final int MAX_NAMES = 3;
 
     /**
      * One change as counts.
@@ -69,7 +69,7 @@ public class RecentChanges implements StateListener {
         }
 
         private static <T> List<String> first(List<T> all, Function<T, String> name) {
-            String[] names = new String[Math.min(all.size(), NAMED)];
+            String[] names = new String[Math.min(all.size(), MAX_NAMES)];
             Arrays.setAll(names, i -> name.apply(all.get(i)));
             return List.of(names);
         }
@@ -100,7 +100,7 @@ public class RecentChanges implements StateListener {
 
     @Override
     public void onStateReplaced(MembershipState state) {
-        List<Change> known = state.latestChanges(MOST).stream()
+        List<Change> known = state.latestChanges(MAX_CHANGES).stream()
                 .map(change -> Change.of(change, timeOf(change, state)))
                 .toList();
         synchronized (changes) {
@@ -112,7 +112,7 @@ public class RecentChanges implements StateListener {
     private void add(Change change) {
         synchronized (changes) {
             changes.addLast(change);
-            if (changes.size() > MOST) {
+            if (changes.size() > MAX_CHANGES) {
                 changes.removeFirst();
             }
         }

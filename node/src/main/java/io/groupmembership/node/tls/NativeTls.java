@@ -51,7 +51,7 @@ public final class NativeTls {
     }
 
     /** Replaces the JDK's handler. Call this on the connection's loop, before its first bytes. */
-    public void takeOver(Channel channel) {
+    public void replaceHandler(Channel channel) {
         newHandler(channel).ifPresent(handler -> {
             ChannelInboundHandlerAdapter placeholder = new ChannelInboundHandlerAdapter() {
                 @Override

@@ -54,7 +54,7 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
         try {
             ReloadingTls reloading = ReloadingTls.of(
                     files, e -> LOG.warn("gm.tls-dir: {}; the previous certificates stay in use", e.getMessage()));
-            KeyFile.check(files.key().orElseThrow());
+            KeyFilePermissions.check(files.key().orElseThrow());
             return new NodeTls(Optional.of(reloading));
         } catch (TlsException e) {
             throw new InvalidSetupException("gm.tls-dir: " + e.getMessage());
@@ -91,27 +91,27 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
     }
 
     /** The clients' port of a node that waits to be formed. */
-    public Optional<HttpsConfigurator> waitingForClients() {
+    public Optional<HttpsConfigurator> bootstrapClientPort() {
         return reloading.map(tls -> new Configurator(tls.sslContext(), false));
     }
 
     /** The admin port of a node that waits to be formed. */
-    public Optional<HttpsConfigurator> waitingForAdministrators() {
+    public Optional<HttpsConfigurator> bootstrapAdminPort() {
         return reloading.map(tls -> new Configurator(tls.sslContext(ADMIN_CALLERS), true));
     }
 
     private static final class Configurator extends HttpsConfigurator {
-        private final boolean demanded;
+        private final boolean requiresClientCertificate;
 
-        private Configurator(SSLContext context, boolean demanded) {
+        private Configurator(SSLContext context, boolean requiresClientCertificate) {
             super(context);
-            this.demanded = demanded;
+            this.requiresClientCertificate = requiresClientCertificate;
         }
 
         @Override
         public void configure(HttpsParameters connection) {
             SSLParameters parameters = ReloadingTls.limited(getSSLContext().getDefaultSSLParameters());
-            if (demanded) {
+            if (requiresClientCertificate) {
                 parameters.setNeedClientAuth(true);
             } else {
                 parameters.setWantClientAuth(true);

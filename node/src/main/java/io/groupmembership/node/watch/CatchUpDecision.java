@@ -4,7 +4,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.groups.MonitorNames;
-import io.groupmembership.node.api.groups.ViewReading;
+import io.groupmembership.node.api.groups.ViewSnapshot;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,24 +21,24 @@ sealed interface CatchUpDecision {
     record Changes(List<ViewChange> changes, MonitorNames monitors, long head) implements CatchUpDecision {}
 
     /** One whole view, or one for every group. */
-    record Anew(boolean reset, List<ViewReading> views, long head) implements CatchUpDecision {
+    record FullViews(boolean reset, List<ViewSnapshot> views, long head) implements CatchUpDecision {
         String event() {
             return reset ? "reset" : "snapshot";
         }
     }
 
     /** @param position the watcher's last view number or log position, or nothing */
-    static CatchUpDecision of(MembershipState state, Watched watched, long position) {
-        return switch (watched) {
-            case Watched.Group(GroupKey key) -> ofGroup(state, key, position);
+    static CatchUpDecision of(MembershipState state, WatchTarget target, long position) {
+        return switch (target) {
+            case WatchTarget.Group(GroupKey key) -> ofGroup(state, key, position);
             // only captures the state; the selection is applied during encoding
-            case Watched.Selection selection -> ofGroup(state, selection.key(), position);
-            case Watched.Everything() -> ofEverything(state, position);
+            case WatchTarget.Selection selection -> ofGroup(state, selection.key(), position);
+            case WatchTarget.Everything() -> ofEverything(state, position);
         };
     }
 
     private static CatchUpDecision ofGroup(MembershipState state, GroupKey key, long position) {
-        if (position != WatchRequest.NOTHING) {
+        if (position != ResumePositions.NONE) {
             long view = state.viewNumber(key);
             Optional<List<ViewChange>> changes =
                     position == view ? Optional.of(List.of()) : state.changesSince(key, position);
@@ -46,20 +46,20 @@ sealed interface CatchUpDecision {
                 return new Changes(changes.get(), MonitorNames.of(state), view);
             }
         }
-        ViewReading reading = ViewReading.of(state, key);
-        return new Anew(
-                position != WatchRequest.NOTHING,
-                List.of(reading),
-                reading.view().view());
+        ViewSnapshot snapshot = ViewSnapshot.of(state, key);
+        return new FullViews(
+                position != ResumePositions.NONE,
+                List.of(snapshot),
+                snapshot.view().view());
     }
 
     private static CatchUpDecision ofEverything(MembershipState state, long position) {
-        if (position != WatchRequest.NOTHING) {
+        if (position != ResumePositions.NONE) {
             Optional<List<ViewChange>> changes = state.changesSincePosition(position);
             if (changes.isPresent()) {
                 return new Changes(changes.get(), MonitorNames.of(state), state.position());
             }
         }
-        return new Anew(position != WatchRequest.NOTHING, ViewReading.ofAll(state), state.position());
+        return new FullViews(position != ResumePositions.NONE, ViewSnapshot.ofAll(state), state.position());
     }
 }

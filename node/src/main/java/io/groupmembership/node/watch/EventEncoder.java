@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.node.api.groups.MonitorNames;
 import io.groupmembership.node.api.groups.ViewJson;
-import io.groupmembership.node.api.groups.ViewReading;
+import io.groupmembership.node.api.groups.ViewSnapshot;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,18 +27,18 @@ final class EventEncoder {
     private EventEncoder() {}
 
     /** The events of one group's changes, in order, on its stream. */
-    static Frame ofGroup(List<ViewChange> changes, MonitorNames monitors) {
+    static EventFrame ofGroup(List<ViewChange> changes, MonitorNames monitors) {
         Buffer bytes = Buffer.buffer();
         for (ViewChange change : changes) {
             bytes.appendString(head("view", change.view()))
                     .appendBytes(json(change, monitors))
                     .appendString("\n\n");
         }
-        return new Frame(changes.getFirst().view(), changes.getLast().view(), bytes, changes.size());
+        return new EventFrame(changes.getFirst().view(), changes.getLast().view(), bytes, changes.size());
     }
 
     /** The events of one log entry, on the stream of all groups. */
-    static Frame ofEntry(List<ViewChange> changes, MonitorNames monitors) {
+    static EventFrame ofEntry(List<ViewChange> changes, MonitorNames monitors) {
         Buffer bytes = Buffer.buffer();
         long position = changes.getLast().position();
         for (int i = 0; i < changes.size(); i++) {
@@ -46,12 +46,12 @@ final class EventEncoder {
                     .appendBytes(json(changes.get(i), monitors))
                     .appendString("\n\n");
         }
-        return new Frame(position, position, bytes, changes.size());
+        return new EventFrame(position, position, bytes, changes.size());
     }
 
     /** The events of several log entries, in log order. */
-    static List<Frame> ofEntries(List<ViewChange> changes, MonitorNames monitors) {
-        List<Frame> frames = new ArrayList<>();
+    static List<EventFrame> ofEntries(List<ViewChange> changes, MonitorNames monitors) {
+        List<EventFrame> frames = new ArrayList<>();
         int start = 0;
         for (int i = 1; i <= changes.size(); i++) {
             if (i == changes.size()
@@ -73,7 +73,8 @@ final class EventEncoder {
     }
 
     /** One event for each group, the last with the id; only an id if there are no groups. */
-    static void writeAll(JsonGenerator json, String event, List<ViewReading> groups, long position) throws IOException {
+    static void writeAll(JsonGenerator json, String event, List<ViewSnapshot> groups, long position)
+            throws IOException {
         json.setRootValueSeparator(null);
         if (groups.isEmpty()) {
             json.writeRaw("id: " + position + "\n\n");

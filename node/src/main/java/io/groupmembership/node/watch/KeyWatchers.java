@@ -4,10 +4,10 @@ import io.groupmembership.membership.kv.KeyChange;
 import io.groupmembership.membership.kv.KeyPosition;
 import io.groupmembership.membership.state.KeyWatchCursor;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.http.EncodedBody;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.SharedBuffers;
-import io.groupmembership.node.http.Shutdown;
+import io.groupmembership.node.http.ShutdownSignal;
+import io.groupmembership.node.http.memory.EncodedBody;
+import io.groupmembership.node.http.memory.SharedBuffers;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
@@ -46,15 +46,15 @@ class KeyWatchers implements StateListener {
 
     private final Replica replica;
     private final WatchStats stats;
-    private final Shutdown shutdown;
+    private final ShutdownSignal shutdown;
     private final SharedBuffers buffers;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("gm-key-watch").factory(), new ThreadPoolExecutor.DiscardPolicy());
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean watched;
 
-    private final Map<EventResponse, KeyWatcher> watchers = new HashMap<>();
-    private final KeyIndex<KeyWatcher> index = new KeyIndex<>();
+    private final Map<EventStreamResponse, KeyWatcher> watchers = new HashMap<>();
+    private final KeyWatcherIndex<KeyWatcher> index = new KeyWatcherIndex<>();
 
     /** Those that are behind and can take more, in the order of their turns. */
     private final SequencedSet<KeyWatcher> ready = new LinkedHashSet<>();
@@ -66,7 +66,7 @@ class KeyWatchers implements StateListener {
     private KeyPosition announced = KeyPosition.NONE;
 
     private static final class KeyWatcher {
-        final EventResponse stream;
+        final EventStreamResponse stream;
         final boolean stale;
         KeyWatchCursor cursor;
 
@@ -76,10 +76,10 @@ class KeyWatchers implements StateListener {
         /** Whether it waits for its barrier, or for its socket. */
         boolean waiting = true;
 
-        boolean greeted;
+        boolean started;
         long sentNanos;
 
-        KeyWatcher(EventResponse stream, boolean stale, KeyWatchCursor cursor) {
+        KeyWatcher(EventStreamResponse stream, boolean stale, KeyWatchCursor cursor) {
             this.stream = stream;
             this.stale = stale;
             this.cursor = cursor;
@@ -87,12 +87,12 @@ class KeyWatchers implements StateListener {
     }
 
     /** @param body empty if there is no room for it */
-    private record Encoded(KeyWatchCursor from, KeyWatchCursor.Step step, Optional<EncodedBody> body) {}
+    private record EncodedStep(KeyWatchCursor from, KeyWatchCursor.Step step, Optional<EncodedBody> body) {}
 
     /** @param keys empty if the history no longer has all changes */
-    private record Changed(Optional<Set<String>> keys, KeyPosition upTo) {}
+    private record ChangedKeys(Optional<Set<String>> keys, KeyPosition upTo) {}
 
-    KeyWatchers(Replica replica, WatchStats stats, Shutdown shutdown, SharedBuffers buffers) {
+    KeyWatchers(Replica replica, WatchStats stats, ShutdownSignal shutdown, SharedBuffers buffers) {
         this.buffers = buffers;
         this.replica = replica;
         this.stats = stats;
@@ -103,13 +103,13 @@ class KeyWatchers implements StateListener {
         replica.addListener(this);
         shutdown.onBegin(() -> run(() -> all().forEach(watcher -> end(watcher, Problems.shuttingDown()))));
         var _ = thread.scheduleWithFixedDelay(
-                () -> runHere(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+                () -> runAndServe(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     // ---- from any thread
 
     /** The stream must be counted in {@link WatchStats}. Nothing is sent before {@link #begin}. */
-    void add(EventResponse stream, KeyWatchCursor cursor, boolean stale) {
+    void add(EventStreamResponse stream, KeyWatchCursor cursor, boolean stale) {
         run(() -> {
             KeyWatcher watcher = new KeyWatcher(stream, stale, cursor);
             watchers.put(stream, watcher);
@@ -118,17 +118,17 @@ class KeyWatchers implements StateListener {
         });
     }
 
-    void begin(EventResponse stream) {
-        run(() -> find(stream).ifPresent(this::sent));
+    void begin(EventStreamResponse stream) {
+        run(() -> find(stream).ifPresent(this::onWritable));
     }
 
     /** Ends a stream, or forgets one whose connection is closed. */
-    void end(EventResponse stream, Throwable reason) {
+    void end(EventStreamResponse stream, Throwable reason) {
         run(() -> find(stream).ifPresent(watcher -> end(watcher, reason)));
     }
 
     /** Ends the streams that need a majority. */
-    void cutOff() {
+    void onMajorityLost() {
         run(() -> all().stream()
                 .filter(watcher -> !watcher.stale)
                 .forEach(watcher -> end(watcher, MajorityCheck.refusal())));
@@ -151,12 +151,12 @@ class KeyWatchers implements StateListener {
     }
 
     private void run(Runnable task) {
-        thread.execute(() -> runHere(task));
+        thread.execute(() -> runAndServe(task));
     }
 
     // ---- on its own thread
 
-    private void runHere(Runnable task) {
+    private void runAndServe(Runnable task) {
         try {
             task.run();
             serve();
@@ -168,17 +168,17 @@ class KeyWatchers implements StateListener {
 
     private void announce() {
         woken.set(false);
-        Changed changed = replica.read(state -> new Changed(
+        ChangedKeys changed = replica.read(state -> new ChangedKeys(
                 state.keyChangesAfter(announced)
                         .map(changes -> changes.stream().map(KeyChange::key).collect(Collectors.toSet())),
                 state.keyPosition()));
         changed.keys.ifPresentOrElse(
-                keys -> keys.forEach(key -> index.forEachOf(key, this::fallBehind)),
-                () -> watchers.values().forEach(this::fallBehind));
+                keys -> keys.forEach(key -> index.forEachOf(key, this::markBehind)),
+                () -> watchers.values().forEach(this::markBehind));
         announced = changed.upTo;
     }
 
-    private void fallBehind(KeyWatcher watcher) {
+    private void markBehind(KeyWatcher watcher) {
         if (!watcher.behind) {
             watcher.cursor = watcher.cursor.skipTo(announced);
             watcher.behind = true;
@@ -190,7 +190,7 @@ class KeyWatchers implements StateListener {
 
     private void serve() {
         while (!ready.isEmpty()) {
-            Encoded encoded = encode(ready.getFirst().cursor);
+            EncodedStep encoded = encode(ready.getFirst().cursor);
             // watchers of the same keys are neighbours, and usually have equal cursors
             while (!ready.isEmpty() && ready.getFirst().cursor.equals(encoded.from)) {
                 serve(ready.removeFirst(), encoded);
@@ -199,20 +199,20 @@ class KeyWatchers implements StateListener {
         }
     }
 
-    private Encoded encode(KeyWatchCursor cursor) {
+    private EncodedStep encode(KeyWatchCursor cursor) {
         KeyWatchCursor.Step step = replica.read(state -> cursor.step(state, STEP_BYTES));
-        Object key = KeyEvents.identity(step.events());
+        Object key = KeyEventEncoder.identity(step.events());
         try {
-            return new Encoded(
+            return new EncodedStep(
                     cursor,
                     step,
-                    buffers.find(key).or(() -> Optional.of(buffers.share(key, KeyEvents.encode(step.events())))));
+                    buffers.find(key).or(() -> Optional.of(buffers.share(key, KeyEventEncoder.encode(step.events())))));
         } catch (OverloadedException e) {
-            return new Encoded(cursor, step, Optional.empty());
+            return new EncodedStep(cursor, step, Optional.empty());
         }
     }
 
-    private void serve(KeyWatcher watcher, Encoded encoded) {
+    private void serve(KeyWatcher watcher, EncodedStep encoded) {
         if (encoded.body.isEmpty()) {
             starved.add(watcher);
             return;
@@ -226,19 +226,19 @@ class KeyWatchers implements StateListener {
         starved.remove(watcher);
         watcher.cursor = encoded.step.next();
         watcher.behind = encoded.step.more();
-        if (!events.isEmpty() || !watcher.greeted) {
-            send(watcher, encoded.body.get().another());
+        if (!events.isEmpty() || !watcher.started) {
+            send(watcher, encoded.body.get().retainedDuplicate());
         }
     }
 
     private void send(KeyWatcher watcher, EncodedBody body) {
-        watcher.greeted = true;
+        watcher.started = true;
         watcher.waiting = true;
         watcher.sentNanos = System.nanoTime();
-        watcher.stream.write(body, () -> run(() -> find(watcher.stream).ifPresent(this::sent)));
+        watcher.stream.write(body, () -> run(() -> find(watcher.stream).ifPresent(this::onWritable)));
     }
 
-    private void sent(KeyWatcher watcher) {
+    private void onWritable(KeyWatcher watcher) {
         watcher.waiting = false;
         if (watcher.behind) {
             ready.add(watcher);
@@ -247,7 +247,7 @@ class KeyWatchers implements StateListener {
 
     private void tick() {
         for (boolean room = true; room && !starved.isEmpty(); ) {
-            Encoded encoded = encode(starved.getFirst().cursor);
+            EncodedStep encoded = encode(starved.getFirst().cursor);
             serve(starved.getFirst(), encoded);
             room = encoded.body.isPresent();
             encoded.body.ifPresent(EncodedBody::release);
@@ -256,7 +256,7 @@ class KeyWatchers implements StateListener {
         for (KeyWatcher watcher : watchers.values()) {
             if (!watcher.waiting && !watcher.behind && nowNanos - watcher.sentNanos > KEEP_ALIVE.toNanos()) {
                 watcher.cursor = watcher.cursor.skipTo(announced);
-                send(watcher, EncodedBody.of(KeyEvents.keepAlive(watcher.cursor)));
+                send(watcher, EncodedBody.of(KeyEventEncoder.keepAlive(watcher.cursor)));
             }
         }
     }
@@ -267,11 +267,11 @@ class KeyWatchers implements StateListener {
         ready.remove(watcher);
         starved.remove(watcher);
         watched = !watchers.isEmpty();
-        stats.leave();
+        stats.onStreamClosed();
         watcher.stream.end(reason);
     }
 
-    private Optional<KeyWatcher> find(EventResponse stream) {
+    private Optional<KeyWatcher> find(EventStreamResponse stream) {
         return Optional.ofNullable(watchers.get(stream));
     }
 

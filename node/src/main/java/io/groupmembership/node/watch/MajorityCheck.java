@@ -2,8 +2,8 @@ package io.groupmembership.node.watch;
 
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.quarkus.runtime.StartupEvent;
@@ -25,7 +25,7 @@ class MajorityCheck implements StateListener {
     private static final Logger LOG = Logger.getLogger(MajorityCheck.class);
 
     private final Replica replica;
-    private final FanOut fanOut;
+    private final ViewFanOut fanOut;
     private final KeyWatchers keyWatchers;
     private final MemberWatchers memberWatchers;
     private final WatchStats stats;
@@ -38,7 +38,7 @@ class MajorityCheck implements StateListener {
 
     MajorityCheck(
             Replica replica,
-            FanOut fanOut,
+            ViewFanOut fanOut,
             KeyWatchers keyWatchers,
             MemberWatchers memberWatchers,
             WatchStats stats,
@@ -71,17 +71,17 @@ class MajorityCheck implements StateListener {
 
     @Override
     public void onApplied(long logIndex) {
-        contact.applied();
+        contact.onApplied();
     }
 
     @Override
     public void onStateReplaced(MembershipState state) {
-        contact.applied();
+        contact.onApplied();
     }
 
     @Override
     public void onSnapshotStart() {
-        contact.snapshotBegins();
+        contact.onSnapshotStarted();
     }
 
     // ---- on its own thread
@@ -90,7 +90,7 @@ class MajorityCheck implements StateListener {
         try {
             switch (contact.check()) {
                 case NOTHING -> {}
-                case ASK_FOR_BARRIER -> askForBarrier();
+                case REQUEST_BARRIER -> requestBarrier();
                 case END_STREAMS -> endStreams();
             }
         } catch (RuntimeException e) {
@@ -99,14 +99,14 @@ class MajorityCheck implements StateListener {
         }
     }
 
-    private void askForBarrier() {
+    private void requestBarrier() {
         var _ = replica.isElecting().thenAccept(isElecting -> {
             if (isElecting) {
-                contact.majorityIsElecting();
+                contact.onMajorityElecting();
             }
         });
         if (barrier.isDone()) {
-            barrier = replica.barrier().thenRun(contact::barrierPassed);
+            barrier = replica.barrier().thenRun(contact::onBarrierPassed);
         }
     }
 
@@ -118,9 +118,9 @@ class MajorityCheck implements StateListener {
         LOG.warnf(
                 "no contact with a majority of the nodes for %d ms: ending all streams except those with"
                         + " consistency=stale",
-                contact.limit().toMillis());
-        fanOut.cutOff();
-        keyWatchers.cutOff();
+                contact.timeout().toMillis());
+        fanOut.onMajorityLost();
+        keyWatchers.onMajorityLost();
         memberWatchers.endAll(refusal());
     }
 

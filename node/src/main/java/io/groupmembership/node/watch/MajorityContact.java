@@ -18,7 +18,7 @@ import java.time.Duration;
 final class MajorityContact {
     static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-    private static final Duration SHORTEST_LIMIT = Duration.ofSeconds(3);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(3);
 
     /** Enough for two rounds of an election, which take up to two timeouts each, and for the first entry. */
     private static final int ELECTION_TIMEOUTS = 6;
@@ -29,43 +29,43 @@ final class MajorityContact {
     /** What to do after a check. */
     enum Step {
         NOTHING,
-        ASK_FOR_BARRIER,
+        REQUEST_BARRIER,
         END_STREAMS
     }
 
-    private final Duration limit;
-    private final long limitChecks;
+    private final Duration timeout;
+    private final long timeoutChecks;
     private long checksWithoutProof;
     private long snapshotChecksLeft;
 
     MajorityContact(Duration electionTimeout) {
         Duration election = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
-        this.limit = election.compareTo(SHORTEST_LIMIT) > 0 ? election : SHORTEST_LIMIT;
-        this.limitChecks = limit.dividedBy(CHECK_INTERVAL);
+        this.timeout = election.compareTo(MIN_TIMEOUT) > 0 ? election : MIN_TIMEOUT;
+        this.timeoutChecks = timeout.dividedBy(CHECK_INTERVAL);
     }
 
-    Duration limit() {
-        return limit;
+    Duration timeout() {
+        return timeout;
     }
 
-    synchronized void applied() {
+    synchronized void onApplied() {
         checksWithoutProof = 0;
         snapshotChecksLeft = 0;
     }
 
-    synchronized void barrierPassed() {
+    synchronized void onBarrierPassed() {
         checksWithoutProof = 0;
     }
 
     /** This keeps the contact, but does not restore it: a new stream could not begin yet. */
-    synchronized void majorityIsElecting() {
+    synchronized void onMajorityElecting() {
         if (!isLost()) {
             checksWithoutProof = 0;
         }
     }
 
     /** Until its snapshot is written, this node applies nothing, and so passes no barrier either. */
-    synchronized void snapshotBegins() {
+    synchronized void onSnapshotStarted() {
         snapshotChecksLeft = SNAPSHOT_ALLOWANCE.dividedBy(CHECK_INTERVAL);
     }
 
@@ -76,13 +76,13 @@ final class MajorityContact {
             return Step.NOTHING;
         }
         checksWithoutProof++;
-        if (checksWithoutProof == limitChecks + 1) {
+        if (checksWithoutProof == timeoutChecks + 1) {
             return Step.END_STREAMS;
         }
-        return checksWithoutProof > limitChecks / 2 ? Step.ASK_FOR_BARRIER : Step.NOTHING;
+        return checksWithoutProof > timeoutChecks / 2 ? Step.REQUEST_BARRIER : Step.NOTHING;
     }
 
     synchronized boolean isLost() {
-        return checksWithoutProof > limitChecks;
+        return checksWithoutProof > timeoutChecks;
     }
 }

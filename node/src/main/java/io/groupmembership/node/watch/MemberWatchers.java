@@ -3,11 +3,11 @@ package io.groupmembership.node.watch;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.http.EncodedBody;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.Shutdown;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.ShutdownSignal;
+import io.groupmembership.node.http.memory.EncodedBody;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.protocol.lease.OwnState;
@@ -40,16 +40,16 @@ class MemberWatchers implements StateListener {
     private static final int TICKS = 50;
 
     /** For each so many bytes of a state, a comment replaces one repetition: a list of shards can have megabytes. */
-    private static final int REPEATED_BYTES = 4 * 1024;
+    private static final int BYTES_PER_SKIPPED_RESEND = 4 * 1024;
 
     /** Only a repetition shows a new format level. */
-    private static final int MAX_QUIET_REPEATS = 11;
+    private static final int MAX_SKIPPED_RESENDS = 11;
 
     private static final Logger LOG = Logger.getLogger(MemberWatchers.class);
 
     private final Replica replica;
     private final WatchStats stats;
-    private final Shutdown shutdown;
+    private final ShutdownSignal shutdown;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("gm-member-watch").factory(), new ThreadPoolExecutor.DiscardPolicy());
 
@@ -60,19 +60,23 @@ class MemberWatchers implements StateListener {
 
     /** A stream for one incarnation. It is counted in {@link WatchStats} until it has ended. */
     static final class MemberWatcher {
-        private final EventResponse stream;
+        private final EventStreamResponse stream;
         private final GroupKey group;
         private final String memberId;
         private final long incarnation;
         private final Optional<UUID> instance;
         private final AtomicBoolean behind = new AtomicBoolean(true);
-        private int quietRepeats;
+        private int resendsToSkip;
         private boolean writing;
         private boolean ended;
 
         /** @param instance empty for an older agent, which gets only its shards here */
         MemberWatcher(
-                EventResponse stream, GroupKey group, String memberId, long incarnation, Optional<UUID> instance) {
+                EventStreamResponse stream,
+                GroupKey group,
+                String memberId,
+                long incarnation,
+                Optional<UUID> instance) {
             this.stream = stream;
             this.group = group;
             this.memberId = memberId;
@@ -84,7 +88,7 @@ class MemberWatchers implements StateListener {
     /** @param isLast whether the member has left, so that this event ends the stream */
     private record Event(String type, Object data, boolean isLast) {}
 
-    MemberWatchers(Replica replica, WatchStats stats, Shutdown shutdown) {
+    MemberWatchers(Replica replica, WatchStats stats, ShutdownSignal shutdown) {
         this.replica = replica;
         this.stats = stats;
         this.shutdown = shutdown;
@@ -94,7 +98,7 @@ class MemberWatchers implements StateListener {
         replica.addListener(this);
         shutdown.onBegin(() -> endAll(Problems.shuttingDown()));
         long nanos = OwnState.REPEAT_NANOS / TICKS;
-        var _ = thread.scheduleAtFixedRate(this::repeatSome, nanos, nanos, TimeUnit.NANOSECONDS);
+        var _ = thread.scheduleAtFixedRate(this::resendDue, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     // ---- from any thread
@@ -106,22 +110,22 @@ class MemberWatchers implements StateListener {
     /**
      * Call this after a barrier.
      *
-     * @param takePlace runs only for a present member, and may throw a problem. Any other caller gets a single event
+     * @param acquirePermit runs only for a present member, and may throw a problem. Any other caller gets a single event
      */
-    void begin(MemberWatcher watcher, Runnable takePlace) {
+    void begin(MemberWatcher watcher, Runnable acquirePermit) {
         run(watcher, _ -> {
             // checked first, because a caller must not end the stream of a member that it has no right to
             if (!event(watcher).isLast()) {
-                takePlace.run();
+                acquirePermit.run();
                 Optional.ofNullable(watchers.put(watcher.incarnation, watcher))
-                        .ifPresent(earlier -> endHere(earlier, Problems.unavailable("the member has another stream")));
+                        .ifPresent(earlier -> endNow(earlier, Problems.unavailable("the member has another stream")));
             }
             serve(watcher);
         });
     }
 
     void end(MemberWatcher watcher, Throwable reason) {
-        run(watcher, _ -> endHere(watcher, reason));
+        run(watcher, _ -> endNow(watcher, reason));
     }
 
     void endAll(Throwable reason) {
@@ -130,20 +134,20 @@ class MemberWatchers implements StateListener {
 
     @Override
     public void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {
-        incarnations.forEach(incarnation -> fallBehind(watchers.get(incarnation)));
+        incarnations.forEach(incarnation -> markBehind(watchers.get(incarnation)));
     }
 
     @Override
     public void onRemoved(GroupKey group, Member member) {
-        fallBehind(watchers.get(member.incarnation()));
+        markBehind(watchers.get(member.incarnation()));
     }
 
     @Override
     public void onStateReplaced(MembershipState state) {
-        watchers.values().forEach(this::fallBehind);
+        watchers.values().forEach(this::markBehind);
     }
 
-    private void fallBehind(@Nullable MemberWatcher watcher) {
+    private void markBehind(@Nullable MemberWatcher watcher) {
         if (watcher != null && watcher.behind.compareAndSet(false, true)) {
             run(watcher, this::serve);
         }
@@ -156,10 +160,10 @@ class MemberWatchers implements StateListener {
                     task.accept(watcher);
                 }
             } catch (ProblemException e) {
-                endHere(watcher, e);
+                endNow(watcher, e);
             } catch (RuntimeException e) {
                 LOG.error("can't send the state of a member: ending the stream", e);
-                endHere(watcher, e);
+                endNow(watcher, e);
             }
         });
     }
@@ -187,7 +191,7 @@ class MemberWatchers implements StateListener {
                 .appendBytes(StrictJson.write(event.data()))
                 .appendString("\n\n");
         stats.countEvents(1);
-        watcher.quietRepeats = Math.min(bytes.length() / REPEATED_BYTES, MAX_QUIET_REPEATS);
+        watcher.resendsToSkip = Math.min(bytes.length() / BYTES_PER_SKIPPED_RESEND, MAX_SKIPPED_RESENDS);
         send(watcher, bytes, event.isLast());
     }
 
@@ -198,36 +202,36 @@ class MemberWatchers implements StateListener {
                 () -> run(watcher, _ -> {
                     watcher.writing = false;
                     if (isLast) {
-                        endHere(watcher, Problems.unavailable("the member has left"));
+                        endNow(watcher, Problems.unavailable("the member has left"));
                     } else {
                         serve(watcher);
                     }
                 }));
     }
 
-    private void repeatSome() {
+    private void resendDue() {
         tick = (tick + 1) % TICKS;
         watchers.forEach((incarnation, watcher) -> {
             if (incarnation % TICKS == tick) {
-                run(watcher, this::repeat);
+                run(watcher, this::resend);
             }
         });
     }
 
-    private void repeat(MemberWatcher watcher) {
-        if (watcher.quietRepeats == 0) {
+    private void resend(MemberWatcher watcher) {
+        if (watcher.resendsToSkip == 0) {
             watcher.behind.set(true);
             serve(watcher);
         } else if (!watcher.writing) {
-            watcher.quietRepeats--;
+            watcher.resendsToSkip--;
             send(watcher, EventEncoder.comment("keepalive"), false);
         }
     }
 
-    private void endHere(MemberWatcher watcher, Throwable reason) {
+    private void endNow(MemberWatcher watcher, Throwable reason) {
         watcher.ended = true;
         watchers.remove(watcher.incarnation, watcher);
-        stats.leave();
+        stats.onStreamClosed();
         watcher.stream.end(reason);
     }
 

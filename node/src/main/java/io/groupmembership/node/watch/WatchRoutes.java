@@ -7,21 +7,21 @@ import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.OpenFileLimit;
 import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.keys.KeyParameters;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.Answers;
-import io.groupmembership.node.http.Connections;
-import io.groupmembership.node.http.HttpMemory;
-import io.groupmembership.node.http.Incarnations;
-import io.groupmembership.node.http.Instances;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.ProblemResponses;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.QueryParameters;
-import io.groupmembership.node.http.RequestHeaders;
-import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.connection.ConnectionLimiter;
+import io.groupmembership.node.http.memory.HttpMemory;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.IncarnationParameters;
+import io.groupmembership.node.http.request.InstanceIds;
+import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.http.request.RequestHeaders;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.response.ProblemResponses;
+import io.groupmembership.node.http.response.ResponseCleanup;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
-import io.groupmembership.node.watch.CatchUps.CatchUpAnswer;
+import io.groupmembership.node.watch.CatchUpFetcher.CatchUpResult;
 import io.groupmembership.protocol.ClusterHeader;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -45,35 +45,35 @@ public class WatchRoutes {
     private static final int BEFORE_RESOURCES = 900;
 
     private final Replica replica;
-    private final FanOut fanOut;
+    private final ViewFanOut fanOut;
     private final KeyWatchers keyWatchers;
     private final MemberWatchers memberWatchers;
     private final MajorityCheck majority;
     private final WatchStats stats;
-    private final Rechecks rechecks;
-    private final StreamRoom room;
+    private final StreamReauthorizer reauthorizer;
+    private final StreamLimiter limiter;
     private final String clusterId;
 
     WatchRoutes(
             Replica replica,
-            FanOut fanOut,
+            ViewFanOut fanOut,
             KeyWatchers keyWatchers,
             MemberWatchers memberWatchers,
             MajorityCheck majority,
             WatchStats stats,
-            Rechecks rechecks,
+            StreamReauthorizer reauthorizer,
             NodeSettings settings,
             NodeIdentity identity,
             HttpMemory memory) {
         this.clusterId = identity.cluster().clusterId();
-        this.rechecks = rechecks;
+        this.reauthorizer = reauthorizer;
         this.replica = replica;
         this.fanOut = fanOut;
         this.keyWatchers = keyWatchers;
         this.memberWatchers = memberWatchers;
         this.majority = majority;
         this.stats = stats;
-        this.room = new StreamRoom(
+        this.limiter = new StreamLimiter(
                 Math.min(settings.maxWatchers(), OpenFileLimit.ofThisProcess().maxStreams()), memory.streams(), stats);
     }
 
@@ -104,9 +104,11 @@ public class WatchRoutes {
     private void watchGroup(RoutingContext http) {
         GroupKey group = ResourceNames.group(http.pathParam("namespace"), http.pathParam("group"));
         MetadataFilter filter = MetadataFilter.of(http);
-        Optional<UUID> instance = Instances.parameter(http);
+        Optional<UUID> instance = InstanceIds.parameter(http);
         if (instance.isEmpty()) {
-            watch(http, filter.selectsEveryone() ? new Watched.Group(group) : new Watched.Selection(group, filter));
+            watch(
+                    http,
+                    filter.selectsEveryone() ? new WatchTarget.Group(group) : new WatchTarget.Selection(group, filter));
         } else if (filter.selectsEveryone()) {
             String memberId = QueryParameters.single(http, "memberId")
                     .orElseThrow(() -> Problems.invalidParameter("memberId", "is required with instance"));
@@ -120,33 +122,33 @@ public class WatchRoutes {
         if (!MetadataFilter.of(http).selectsEveryone()) {
             throw Problems.invalidParameter(MetadataFilter.PARAMETER, "needs a single group: watch that group");
         }
-        watch(http, new Watched.Everything());
+        watch(http, new WatchTarget.Everything());
     }
 
-    private void watch(RoutingContext http, Watched watched) {
-        long position = WatchRequest.position(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
-        if (!continuesHere(http) && position != WatchRequest.NOTHING) {
-            position = WatchRequest.UNKNOWN;
+    private void watch(RoutingContext http, WatchTarget target) {
+        long position = ResumePositions.position(RequestHeaders.single(http.request(), ResumePositions.LAST_EVENT_ID));
+        if (!exchangeClusterId(http) && position != ResumePositions.NONE) {
+            position = ResumePositions.UNKNOWN;
         }
-        boolean stale = Reads.isStale(http);
-        takePlace(http, stale);
+        boolean stale = StateReader.isStale(http);
+        acquirePermit(http, stale);
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
-        WatcherLoop loop = fanOut.loopOf(context);
-        Watcher watcher = new Watcher(http, watched, stale, loop, position);
+        EventLoopWatchers loop = fanOut.loopOf(context);
+        ViewWatcher watcher = new ViewWatcher(http, target, stale, loop, position);
         loop.add(watcher);
-        Answers.whenOver(http, watcher::close);
-        rechecks.ofWatcher(http, watcher::end);
+        ResponseCleanup.onEnd(http, watcher::close);
+        reauthorizer.scheduleForWatcher(http, watcher::end);
         if (stale) {
             watcher.begin();
         } else {
             Future.fromCompletionStage(replica.barrier(), context)
                     .onSuccess(reached -> watcher.begin())
-                    .onFailure(failure -> watcher.caughtUp(new CatchUpAnswer.Failed(failure)));
+                    .onFailure(failure -> watcher.onCatchUp(new CatchUpResult.Failed(failure)));
         }
     }
 
     /** Names this cluster in the response. False if the client's last event was from another one. */
-    private boolean continuesHere(RoutingContext http) {
+    private boolean exchangeClusterId(RoutingContext http) {
         http.response().putHeader(ClusterHeader.NAME, clusterId);
         return RequestHeaders.single(http.request(), ClusterHeader.NAME)
                 .map(sent -> sent.strip().equalsIgnoreCase(clusterId))
@@ -168,18 +170,18 @@ public class WatchRoutes {
     private void watchKeys(RoutingContext http, KeyWatchCursor.Selection selection) {
         KeyParameters.refuseMistakenConditions(http);
         KeyPosition position =
-                WatchRequest.keyPosition(RequestHeaders.single(http.request(), WatchRequest.LAST_EVENT_ID));
-        if (!continuesHere(http)) {
+                ResumePositions.keyPosition(RequestHeaders.single(http.request(), ResumePositions.LAST_EVENT_ID));
+        if (!exchangeClusterId(http)) {
             position = KeyPosition.NONE;
         }
-        boolean stale = Reads.isStale(http);
-        takePlace(http, stale);
+        boolean stale = StateReader.isStale(http);
+        acquirePermit(http, stale);
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
-        EventResponse stream = new EventResponse(http, context);
+        EventStreamResponse stream = new EventStreamResponse(http, context);
         keyWatchers.add(stream, new KeyWatchCursor(selection, position), stale);
         Runnable end = () -> keyWatchers.end(stream, Problems.unavailable("the stream has ended"));
-        Answers.whenOver(http, end);
-        rechecks.ofWatcher(http, end);
+        ResponseCleanup.onEnd(http, end);
+        reauthorizer.scheduleForWatcher(http, end);
         if (stale) {
             keyWatchers.begin(stream);
         } else {
@@ -198,48 +200,48 @@ public class WatchRoutes {
     private void watchMember(RoutingContext http, GroupKey group, String memberId, Optional<UUID> instance) {
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
         MemberWatchers.MemberWatcher watcher = new MemberWatchers.MemberWatcher(
-                new EventResponse(http, context),
+                new EventStreamResponse(http, context),
                 group,
                 ResourceNames.memberId(memberId),
-                Incarnations.required(http),
+                IncarnationParameters.required(http),
                 instance);
-        boolean stale = Reads.isStale(http);
-        StreamRoom.Place place = placeFor(http, stale);
-        stats.enter();
+        boolean stale = StateReader.isStale(http);
+        StreamLimiter.Permit permit = newPermit(http, stale);
+        stats.onStreamOpened();
         Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
-        Answers.whenOver(http, end);
+        ResponseCleanup.onEnd(http, end);
         if (instance.isPresent()) {
-            rechecks.ofAgent(http, end);
+            reauthorizer.scheduleForAgent(http, end);
         } else {
-            rechecks.ofWatcher(http, end);
+            reauthorizer.scheduleForWatcher(http, end);
         }
         (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
-                .onSuccess(_ -> memberWatchers.begin(watcher, () -> room.take(place, true)))
+                .onSuccess(_ -> memberWatchers.begin(watcher, () -> limiter.acquire(permit, true)))
                 .onFailure(failure -> memberWatchers.end(watcher, failure));
     }
 
     /** Throws a problem if this node can't serve another stream now. */
-    private void takePlace(RoutingContext http, boolean stale) {
-        StreamRoom.Place place = placeFor(http, stale);
+    private void acquirePermit(RoutingContext http, boolean stale) {
+        StreamLimiter.Permit permit = newPermit(http, stale);
         try {
-            room.take(place, false);
+            limiter.acquire(permit, false);
         } catch (ProblemException full) {
-            Watcher.closeConnectionAfterResponse(http);
+            ViewWatcher.closeConnectionAfterResponse(http);
             throw full;
         }
-        stats.enter();
+        stats.onStreamOpened();
     }
 
     /** The place is not taken yet. Throws a problem if the stream needs a majority that this node has lost. */
-    private StreamRoom.Place placeFor(RoutingContext http, boolean stale) {
+    private StreamLimiter.Permit newPermit(RoutingContext http, boolean stale) {
         if (!stale && majority.isCutOff()) {
             // the barrier would fail too, but only after the request timeout
-            Watcher.closeConnectionAfterResponse(http);
+            ViewWatcher.closeConnectionAfterResponse(http);
             throw MajorityCheck.refusal();
         }
-        StreamRoom.Place place =
-                new StreamRoom.Place(Connections.bytesOf(http.request()), () -> EventResponse.disconnect(http));
-        Answers.whenOver(http, () -> room.release(place));
-        return place;
+        StreamLimiter.Permit permit = new StreamLimiter.Permit(
+                ConnectionLimiter.bytesOf(http.request()), () -> EventStreamResponse.disconnect(http));
+        ResponseCleanup.onEnd(http, () -> limiter.release(permit));
+        return permit;
     }
 }

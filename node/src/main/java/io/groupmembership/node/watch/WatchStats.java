@@ -36,7 +36,7 @@ public class WatchStats {
         return catchUps.sum();
     }
 
-    void enter() {
+    void onStreamOpened() {
         watchers.incrementAndGet();
     }
 
@@ -44,7 +44,7 @@ public class WatchStats {
         refused.increment();
     }
 
-    void leave() {
+    void onStreamClosed() {
         watchers.decrementAndGet();
     }
 

@@ -74,9 +74,9 @@ class PolicyReaderTest {
     @Test
     void aBrokenFileKeepsThePolicyAndAGoodOneReplacesIt() throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
-        PolicyFile policy = new PolicyFile(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
 
-        Path mistake = directory.resolve(PolicyFile.MISTAKE_FILE);
+        Path mistake = directory.resolve(PolicyFileAuthority.MISTAKE_FILE);
         assertThat(mistake).doesNotExist();
 
         Files.writeString(file, "tokens: [");
@@ -94,10 +94,10 @@ class PolicyReaderTest {
     void aBrokenFileKeepsThePolicyThroughARestartToo() throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
         Path lastGood = directory.resolve("last-good");
-        new PolicyFile(file, lastGood);
+        new PolicyFileAuthority(file, lastGood);
 
         Files.writeString(file, POLICY, StandardCharsets.UTF_16);
-        PolicyFile restarted = new PolicyFile(file, lastGood);
+        PolicyFileAuthority restarted = new PolicyFileAuthority(file, lastGood);
         assertThat(restarted.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
 
         Files.writeString(file, "rules: []");
@@ -106,7 +106,7 @@ class PolicyReaderTest {
 
         Files.delete(file);
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFile(file, lastGood))
+                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
                 .withMessage("gm.policy-file " + file + " does not exist");
     }
 
@@ -117,17 +117,17 @@ class PolicyReaderTest {
 
         Files.writeString(file, POLICY, StandardCharsets.UTF_16LE);
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFile(file, lastGood))
+                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
                 .withMessage("gm.policy-file " + file + ": it is UTF-16: save it as UTF-8");
 
         Files.writeString(file, "tokens:\n- name: a\n  groups: []\n  sha256: abc\n");
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFile(file, lastGood))
+                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
                 .withMessageStartingWith("gm.policy-file " + file + ": tokens[0].sha256 (line 4) must be ");
 
         Files.writeString(file, "tokens: []\nrules:\n- users: [a]\n  verbs: [get]\n");
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFile(file, lastGood))
+                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
                 .withMessage("gm.policy-file " + file + ": rules[0].resources (line 3) is required");
     }
 
@@ -137,7 +137,7 @@ class PolicyReaderTest {
         Path file = Files.writeString(
                 directory.resolve("policy.yaml"), "\uFEFF" + POLICY.replace(hash, hash.toUpperCase(Locale.ROOT)));
 
-        PolicyFile policy = new PolicyFile(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
 
         assertThat(policy.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
     }
@@ -148,7 +148,7 @@ class PolicyReaderTest {
         String hash = AccessPolicy.sha256("secret");
         Path file = Files.writeString(
                 directory.resolve("policy.yaml"), POLICY.replace(hash, AccessPolicy.sha256("secret\n")));
-        PolicyFile policy = new PolicyFile(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
 
         assertThat(policy.authenticate("secret").join())
                 .isInstanceOfSatisfying(
@@ -162,9 +162,10 @@ class PolicyReaderTest {
 
     @Test
     void onlyACertificateMakesAnAdministrator() {
-        Attributes wanted = new Attributes("delete", "keys", "shop", "a");
-        Caller byToken = new Caller(Caller.Proof.TOKEN, "a", "", Set.of(Caller.ADMINS), Optional.empty());
-        Caller byCertificate = new Caller(Caller.Proof.CERTIFICATE, "a", "", Set.of(Caller.ADMINS), Optional.empty());
+        ResourceAttributes wanted = new ResourceAttributes("delete", "keys", "shop", "a");
+        Caller byToken = new Caller(Caller.CredentialType.TOKEN, "a", "", Set.of(Caller.ADMINS), Optional.empty());
+        Caller byCertificate =
+                new Caller(Caller.CredentialType.CERTIFICATE, "a", "", Set.of(Caller.ADMINS), Optional.empty());
 
         assertThat(BuiltInRights.decide(byToken, wanted)).isEmpty();
         assertThat(BuiltInRights.decide(byCertificate, wanted)).containsInstanceOf(AccessDecision.Allow.class);
@@ -172,36 +173,40 @@ class PolicyReaderTest {
 
     @Test
     void aMetricsCollectorCanReadNothingElse() {
-        Caller collector = new Caller(Caller.Proof.CERTIFICATE, "p", "", Set.of(Caller.METRICS), Optional.empty());
+        Caller collector =
+                new Caller(Caller.CredentialType.CERTIFICATE, "p", "", Set.of(Caller.METRICS), Optional.empty());
 
-        assertThat(BuiltInRights.decide(collector, new Attributes("get", "metrics", "", "")))
+        assertThat(BuiltInRights.decide(collector, new ResourceAttributes("get", "metrics", "", "")))
                 .containsInstanceOf(AccessDecision.Allow.class);
         assertThat(Operations.resources())
-                .filteredOn(resource -> BuiltInRights.decide(collector, new Attributes("get", resource, "", ""))
+                .filteredOn(resource -> BuiltInRights.decide(collector, new ResourceAttributes("get", resource, "", ""))
                         .isPresent())
                 .containsExactly("metrics");
     }
 
     @Test
     void aSubjectIsReadAsKubernetesReadsIt() {
-        assertThat(Certificates.caller("CN=ops,O=one,O=two"))
+        assertThat(CertificateAuthenticator.caller("CN=ops,O=one,O=two"))
+                .isEqualTo(new Authentication.Known(new Caller(
+                        Caller.CredentialType.CERTIFICATE, "ops", "", Set.of("one", "two"), Optional.empty())));
+        assertThat(CertificateAuthenticator.caller("CN=ops,O=one+O=two"))
+                .isEqualTo(CertificateAuthenticator.caller("CN=ops,O=one,O=two"));
+        assertThat(CertificateAuthenticator.caller("CN=a+CN=b")).isInstanceOf(Authentication.Refused.class);
+        assertThat(CertificateAuthenticator.caller("O=one")).isInstanceOf(Authentication.Refused.class);
+        assertThat(CertificateAuthenticator.caller("CN=a,CN=b")).isInstanceOf(Authentication.Refused.class);
+        assertThat(CertificateAuthenticator.caller("CN=a+O=groupmembership.io:admins"))
+                .isInstanceOf(Authentication.Refused.class);
+        assertThat(CertificateAuthenticator.caller("CN=a\\,O\\=x"))
                 .isEqualTo(new Authentication.Known(
-                        new Caller(Caller.Proof.CERTIFICATE, "ops", "", Set.of("one", "two"), Optional.empty())));
-        assertThat(Certificates.caller("CN=ops,O=one+O=two")).isEqualTo(Certificates.caller("CN=ops,O=one,O=two"));
-        assertThat(Certificates.caller("CN=a+CN=b")).isInstanceOf(Authentication.Refused.class);
-        assertThat(Certificates.caller("O=one")).isInstanceOf(Authentication.Refused.class);
-        assertThat(Certificates.caller("CN=a,CN=b")).isInstanceOf(Authentication.Refused.class);
-        assertThat(Certificates.caller("CN=a+O=groupmembership.io:admins")).isInstanceOf(Authentication.Refused.class);
-        assertThat(Certificates.caller("CN=a\\,O\\=x"))
-                .isEqualTo(new Authentication.Known(
-                        new Caller(Caller.Proof.CERTIFICATE, "a,O=x", "", Set.of(), Optional.empty())));
+                        new Caller(Caller.CredentialType.CERTIFICATE, "a,O=x", "", Set.of(), Optional.empty())));
     }
 
     private static Caller user(String name) {
-        return new Caller(Caller.Proof.TOKEN, name, "", Set.of(), Optional.empty());
+        return new Caller(Caller.CredentialType.TOKEN, name, "", Set.of(), Optional.empty());
     }
 
     private static boolean allows(AccessPolicy policy, Caller caller, String verb, String resource, String namespace) {
-        return policy.decide(caller, new Attributes(verb, resource, namespace, "")) instanceof AccessDecision.Allow;
+        return policy.decide(caller, new ResourceAttributes(verb, resource, namespace, ""))
+                instanceof AccessDecision.Allow;
     }
 }

@@ -12,9 +12,9 @@ import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
-import io.groupmembership.node.api.OwnDirectory;
+import io.groupmembership.node.api.ProcessDirectory;
 import io.groupmembership.node.api.RawHttp;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.backup.BackupFrame;
@@ -66,7 +66,7 @@ class AdminApiTest {
 
     @Test
     void aBackupIsWhatTheStateIsAndCanBeChecked() throws IOException {
-        Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
+        Files.createDirectories(ProcessDirectory.PATH.resolve("in-memory-node"));
 
         byte[] body = admin().get("/v1/backup").then().statusCode(200).extract().asByteArray();
 
@@ -84,7 +84,7 @@ class AdminApiTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void aBackupLeavesNoOpenFileWhetherItIsFinishedOrAborted() throws IOException {
-        Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
+        Files.createDirectories(ProcessDirectory.PATH.resolve("in-memory-node"));
         // more than the sockets take
         replica.submitTogether(IntStream.range(0, 12)
                 .<Command>mapToObj(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.SnapshotCodec;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.api.FormRequest;

@@ -10,10 +10,10 @@ import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
 import io.groupmembership.node.api.KubernetesNode;
-import io.groupmembership.node.api.OwnDirectory;
+import io.groupmembership.node.api.ProcessDirectory;
 import io.groupmembership.node.api.RawHttp;
-import io.groupmembership.node.http.RequestId;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.request.RequestId;
+import io.groupmembership.node.http.request.StrictJson;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
@@ -141,7 +141,7 @@ class RightsApiTest {
 
     @BeforeEach
     void listen() throws IOException {
-        Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
+        Files.createDirectories(ProcessDirectory.PATH.resolve("in-memory-node"));
         auditLog.setUseParentHandlers(false);
         auditLog.addHandler(audit);
     }
@@ -158,8 +158,8 @@ class RightsApiTest {
         List<Call> others = new ArrayList<>();
         Map<String, Set<String>> ofClients = routes(router);
         addResources(ofClients);
-        sort(RestAssured.port, ofClients, Operations.OF_CLIENTS, served, others);
-        sort(InMemoryNode.adminPort(), routes(adminRoutes.router(vertx)), Operations.OF_ADMINISTRATORS, served, others);
+        sort(RestAssured.port, ofClients, Operations.CLIENT_PORT, served, others);
+        sort(InMemoryNode.adminPort(), routes(adminRoutes.router(vertx)), Operations.ADMIN_PORT, served, others);
         Map<Call, Set<String>> queries = queries(served);
         assertThat(queries.values().stream().flatMap(Set::stream)).contains("watch=true", "revoke=1", "ifLeader=true");
         given().header("Authorization", "Bearer x.pod1.x")

@@ -7,7 +7,7 @@ import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 
 import io.groupmembership.node.api.state.IdempotencyKeys;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.watch.WatchStats;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -37,7 +37,7 @@ class AccessGuardApiTest {
 
     @Test
     void aBackupNeedsARightOfItsOwn() throws IOException {
-        Files.createDirectories(OwnDirectory.PATH.resolve("in-memory-node"));
+        Files.createDirectories(ProcessDirectory.PATH.resolve("in-memory-node"));
 
         with("reader-token").get("/v1/backup").then().statusCode(403);
         assertThat(with("all-token").get("/v1/backup").asString()).startsWith("gm-backup 1");

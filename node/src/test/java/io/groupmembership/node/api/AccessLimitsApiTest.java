@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.Response;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** What becomes of whoever asks too often, what is written down of it, and how long a right lasts that was withdrawn. */
 @QuarkusTest
-@TestProfile(LimitedNode.class)
+@TestProfile(RateLimitedNode.class)
 @Tag("slow")
 class AccessLimitsApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -3,7 +3,7 @@ package io.groupmembership.node.api;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestProfile(InMemoryNode.class)
 class HostileHttpApiTest {
     private static final int SLOW_CONNECTIONS = 1_000;
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private final String path = "/v1/namespaces/default/groups/hostile-" + UUID.randomUUID();
 
     /** The second request is what somebody would smuggle past a proxy that sees another end of the first. */
@@ -67,7 +67,7 @@ class HostileHttpApiTest {
 
     private static String raw(String head, String more) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), RestAssured.port)) {
-            socket.setSoTimeout((int) LIMIT.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write((head.replace("\n", "\r\n") + more).getBytes(StandardCharsets.ISO_8859_1));
             socket.shutdownOutput();
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -118,7 +118,7 @@ class HostileHttpApiTest {
                 }
                 try (Socket other = RawHttp.send(RestAssured.port, "GET /v1/groups HTTP/1.1")) {
                     // any later, the node would have dropped the slow requests
-                    other.setSoTimeout((int) LIMIT.toMillis());
+                    other.setSoTimeout((int) TIMEOUT.toMillis());
                     assertThat(RawHttp.status(other)).isEqualTo(200);
                 }
             }

@@ -30,7 +30,7 @@ public class InMemoryNode implements QuarkusTestProfile {
 
     @Override
     public Set<Class<?>> getEnabledAlternatives() {
-        return Set.of(InMemoryReplica.class, IdentityInMemory.class);
+        return Set.of(InMemoryReplica.class, InMemoryIdentity.class);
     }
 
     public static int adminPort() {

@@ -121,7 +121,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
-    public Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration limit) {
+    public Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration timeout) {
         return Map.of("node-1", CompletableFuture.completedFuture(formats));
     }
 

@@ -6,8 +6,8 @@ import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasSize;
 import static org.hamcrest.Matchers.nullValue;
 
-import io.groupmembership.node.api.keys.KeysResource;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.api.keys.KeyListResource;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Limits;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -196,7 +196,7 @@ class KeyValueApiTest {
 
     @Test
     void keysAreListedAThousandAtATime() throws IOException {
-        for (int i = 0; i <= KeysResource.MOST; i++) {
+        for (int i = 0; i <= KeyListResource.MAX_KEYS; i++) {
             // RestAssured needs far more processor time for a request than the node does
             String put = "PUT /v1/namespaces/many/kv/k" + (10_000 + i) + " HTTP/1.1\nContent-Length: 0";
             assertThat(RawHttp.exchange(RestAssured.port, put)).startsWith("HTTP/1.1 201");
@@ -204,7 +204,7 @@ class KeyValueApiTest {
 
         given().get("/v1/namespaces/many/kv")
                 .then()
-                .body("keys", hasSize(KeysResource.MOST))
+                .body("keys", hasSize(KeyListResource.MAX_KEYS))
                 .body("more", equalTo(true));
         given().get("/v1/namespaces/many/kv?after=k10999")
                 .then()

@@ -16,7 +16,7 @@ public final class KubernetesNode extends InMemoryNode {
         @Override
         public Map<String, String> start() {
             try {
-                FakeApiServer started = new FakeApiServer(OwnDirectory.PATH.resolve("fake-api-server"));
+                FakeApiServer started = new FakeApiServer(ProcessDirectory.PATH.resolve("fake-api-server"));
                 server = started;
                 return Map.of(
                         "gm.kubernetes-url",

@@ -17,7 +17,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Member.Revocation;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.quarkus.test.junit.QuarkusTest;

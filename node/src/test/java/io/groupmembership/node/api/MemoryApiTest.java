@@ -8,7 +8,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.kv.KvCondition;
-import io.groupmembership.node.http.HttpMemory;
+import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
 import io.quarkus.test.junit.QuarkusTest;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @TestProfile(InMemoryNode.class)
 class MemoryApiTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final GroupKey key = new GroupKey("default", "memory-" + UUID.randomUUID());
     private final String group = "/v1/namespaces/default/groups/" + key.name();
@@ -55,7 +55,7 @@ class MemoryApiTest {
             socket.close();
         }
         replica.beginAnew();
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> memory.byName()
                         .forEach((use, quota) -> assertThat(quota.used())
                                 .as(use)
@@ -110,7 +110,7 @@ class MemoryApiTest {
         fillWith("GET " + targets + " HTTP/1.1", 200, 429, 15);
 
         aMemberHandsOverAndLeaves();
-        await().atMost(LIMIT).until(() -> given().get(targets).statusCode() == 200);
+        await().atMost(TIMEOUT).until(() -> given().get(targets).statusCode() == 200);
     }
 
     @Test
@@ -156,7 +156,7 @@ class MemoryApiTest {
         Socket first = connect(head);
         first.setSoTimeout(1);
 
-        await().atMost(LIMIT).pollInSameThread().until(() -> {
+        await().atMost(TIMEOUT).pollInSameThread().until(() -> {
             for (int i = 0; i < 100; i++) {
                 connect(head);
             }
@@ -165,7 +165,7 @@ class MemoryApiTest {
 
         assertThat(memory.connections().used())
                 .isLessThanOrEqualTo(memory.connections().limit());
-        await().atMost(LIMIT).ignoreExceptions().until(() -> RawHttp.status(send("GET /v1/groups HTTP/1.1")) == 200);
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> RawHttp.status(send("GET /v1/groups HTTP/1.1")) == 200);
     }
 
     @Test
@@ -180,7 +180,7 @@ class MemoryApiTest {
         assertThat(RawHttp.status(stream)).isEqualTo(200);
         stream.getOutputStream().write(request.repeat(100).getBytes(StandardCharsets.US_ASCII));
 
-        await().atMost(LIMIT).until(() -> memory.streams().used() == 0);
+        await().atMost(TIMEOUT).until(() -> memory.streams().used() == 0);
     }
 
     /** Sends a request on new connections until it is refused, which must be before the last one. */
@@ -221,7 +221,7 @@ class MemoryApiTest {
     private Socket connect(byte[] bytes) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), RestAssured.port);
         sockets.add(socket);
-        socket.setSoTimeout((int) LIMIT.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         socket.getOutputStream().write(bytes);
         return socket;
     }

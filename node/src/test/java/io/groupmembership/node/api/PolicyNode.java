@@ -12,7 +12,7 @@ import java.util.Map;
 public class PolicyNode extends InMemoryNode {
     /** Where the policy is. */
     static Path file() throws IOException {
-        return Files.createDirectories(OwnDirectory.PATH).resolve("policy-node.yaml");
+        return Files.createDirectories(ProcessDirectory.PATH).resolve("policy-node.yaml");
     }
 
     @Override

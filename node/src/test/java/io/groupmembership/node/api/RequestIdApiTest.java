@@ -6,7 +6,7 @@ import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.matchesPattern;
 
 import io.groupmembership.node.api.InMemoryReplica.Mood;
-import io.groupmembership.node.http.Failures;
+import io.groupmembership.node.http.problem.ProblemMapper;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.Response;
@@ -104,7 +104,7 @@ class RequestIdApiTest {
             @Override
             public void close() {}
         };
-        Logger log = Logger.getLogger(Failures.class.getName());
+        Logger log = Logger.getLogger(ProblemMapper.class.getName());
         log.addHandler(handler);
         try {
             replica.setMood(Mood.FAILING);

@@ -18,11 +18,11 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorStats;
-import io.groupmembership.node.plans.Successors;
+import io.groupmembership.node.plans.SuccessionRunner;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
 import io.groupmembership.node.raft.replica.FormatLevelException;
-import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.node.recent.AvailabilityTracker;
 import io.groupmembership.protocol.AgentInstance;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
@@ -297,9 +297,9 @@ class DetectionOnThreeNodesTest {
             leaderDuty = new LeaderLoop(raft, self, TIMING, System::nanoTime);
             // numbers of another range on each node
             nonces.set(Integer.toUnsignedLong(nodeId.hashCode()) << 20);
-            MissedHeartbeats missed = new MissedHeartbeats();
+            AvailabilityTracker missed = new AvailabilityTracker();
             talk = new PeerMessenger(
-                    nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, missed, new Successors(raft, missed));
+                    nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, missed, new SuccessionRunner(raft, missed));
             talk.setDetector(detector);
         }
 

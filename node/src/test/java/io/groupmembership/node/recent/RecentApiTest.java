@@ -39,7 +39,7 @@ class RecentApiTest {
     InMemoryReplica replica;
 
     @Inject
-    MissedHeartbeats missed;
+    AvailabilityTracker missed;
 
     @AfterEach
     void work() {
@@ -93,14 +93,14 @@ class RecentApiTest {
 
     @Test
     void onlyTheLatestChangesAreRemembered() {
-        replica.submitTogether(IntStream.rangeClosed(0, RecentChanges.MOST)
+        replica.submitTogether(IntStream.rangeClosed(0, RecentChanges.MAX_CHANGES)
                 .mapToObj(i -> join("m-" + i))
                 .toList());
 
         List<Integer> views = given().get("/v1/changes").path("changes.view");
         assertThat(views)
-                .hasSize(RecentChanges.MOST)
-                .startsWith(RecentChanges.MOST + 1)
+                .hasSize(RecentChanges.MAX_CHANGES)
+                .startsWith(RecentChanges.MAX_CHANGES + 1)
                 .endsWith(2);
     }
 
@@ -115,7 +115,7 @@ class RecentApiTest {
         // a question is forgotten after some seconds, which a first request can take
         await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
             replica.read(state -> {
-                missed.asked(questions, state, System.nanoTime());
+                missed.onMonitorReport(questions, state, System.nanoTime());
                 return questions;
             });
 

@@ -3,7 +3,7 @@ package io.groupmembership.node.tls;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.KeyedCertificate;
 import io.groupmembership.node.api.InMemoryNode;
-import io.groupmembership.node.api.OwnDirectory;
+import io.groupmembership.node.api.ProcessDirectory;
 import io.quarkus.test.junit.QuarkusTestProfile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** A node whose log is in memory, as {@link InMemoryNode} is, and whose ports speak TLS. */
 public final class TlsNode implements QuarkusTestProfile {
-    static final Path FILES = OwnDirectory.PATH.resolve("tls-node");
+    static final Path FILES = ProcessDirectory.PATH.resolve("tls-node");
     private static final Path AUTHORITY_CERTIFICATE = FILES.resolve("first-ca.crt");
     private static final Path AUTHORITY_KEY = FILES.resolve("first-ca.key");
 

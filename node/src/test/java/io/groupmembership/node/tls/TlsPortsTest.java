@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestProfile(TlsNode.class)
 @Tag("slow")
 class TlsPortsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int ADMIN_PORT = InMemoryNode.adminPort();
 
     @TempDir
@@ -50,7 +50,7 @@ class TlsPortsTest {
         one = TlsNode.authority();
         TestCertificates.write(TlsNode.FILES, TestCertificates.node(one), one);
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> one.signed(caller(TestCertificates.node(one)).http(ADMIN_PORT)));
     }
@@ -67,11 +67,11 @@ class TlsPortsTest {
                 new TlsFiles(directory.resolve("caller").resolve("ca.crt"), Optional.empty(), Optional.empty());
         try (HttpClient http = HttpClient.newBuilder()
                 .sslContext(ReloadingTls.of(nobody).sslContext())
-                .connectTimeout(PATIENCE)
+                .connectTimeout(TIMEOUT)
                 .build()) {
             URI url = URI.create("https://127.0.0.1:" + port + path);
             return http.send(
-                    HttpRequest.newBuilder(url).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+                    HttpRequest.newBuilder(url).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
         }
     }
 
@@ -135,19 +135,19 @@ class TlsPortsTest {
         TestCertificates.write(TlsNode.FILES, TestCertificates.node(one), one, two);
         TlsProbe later = caller(TestCertificates.administrator(two));
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> later.http(ADMIN_PORT) != null);
         TestCertificates.write(TlsNode.FILES, TestCertificates.node(two), one, two);
-        Awaitility.await().atMost(PATIENCE).until(() -> two.signed(later.http(httpPort)));
+        Awaitility.await().atMost(TIMEOUT).until(() -> two.signed(later.http(httpPort)));
         enough.set(true);
 
         // then
-        assertThat(called.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isPositive();
+        assertThat(called.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isPositive();
 
         // and once the first CA is dropped what it signed is refused
         TestCertificates.write(TlsNode.FILES, TestCertificates.node(two), two);
-        Awaitility.await().atMost(PATIENCE).until(() -> isRefused(steady, ADMIN_PORT) && isRefused(steady, httpPort));
+        Awaitility.await().atMost(TIMEOUT).until(() -> isRefused(steady, ADMIN_PORT) && isRefused(steady, httpPort));
     }
 
     private static boolean isRefused(TlsProbe probe, int port) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class CatchUpDecisionTest {
     private static final GroupKey GROUP = new GroupKey("default", "g");
     private static final GroupKey OTHER = new GroupKey("default", "h");
-    private static final Watched ONE = new Watched.Group(GROUP);
-    private static final Watched ALL = new Watched.Everything();
+    private static final WatchTarget ONE = new WatchTarget.Group(GROUP);
+    private static final WatchTarget ALL = new WatchTarget.Everything();
 
     private final MembershipState state = new MembershipState(UUID.randomUUID());
     private long nextIndex;
@@ -33,7 +33,8 @@ class CatchUpDecisionTest {
     void aNewWatcherGetsASnapshot() {
         join(GROUP, "a");
 
-        CatchUpDecision.Anew anew = (CatchUpDecision.Anew) CatchUpDecision.of(state, ONE, WatchRequest.NOTHING);
+        CatchUpDecision.FullViews anew =
+                (CatchUpDecision.FullViews) CatchUpDecision.of(state, ONE, ResumePositions.NONE);
 
         assertThat(anew.event()).isEqualTo("snapshot");
         assertThat(anew.head()).isEqualTo(1);
@@ -42,12 +43,13 @@ class CatchUpDecisionTest {
 
     @Test
     void aGroupThatNobodyJoinedIsEmptyAndHasViewZero() {
-        CatchUpDecision.Anew anew = (CatchUpDecision.Anew) CatchUpDecision.of(state, ONE, WatchRequest.NOTHING);
+        CatchUpDecision.FullViews anew =
+                (CatchUpDecision.FullViews) CatchUpDecision.of(state, ONE, ResumePositions.NONE);
 
         assertThat(anew.head()).isZero();
         assertThat(anew.views().getFirst().view().members()).isEmpty();
         assertThat(changes(ONE, 0)).isEmpty();
-        assertThat(CatchUpDecision.of(state, ONE, 3)).isInstanceOf(CatchUpDecision.Anew.class);
+        assertThat(CatchUpDecision.of(state, ONE, 3)).isInstanceOf(CatchUpDecision.FullViews.class);
     }
 
     @Test
@@ -57,8 +59,8 @@ class CatchUpDecisionTest {
         apply(new Command.DeleteGroup(GROUP));
 
         assertThat(changes(ONE, 2)).isEmpty();
-        for (long position : new long[] {WatchRequest.NOTHING, 1}) {
-            CatchUpDecision.Anew anew = (CatchUpDecision.Anew) CatchUpDecision.of(state, ONE, position);
+        for (long position : new long[] {ResumePositions.NONE, 1}) {
+            CatchUpDecision.FullViews anew = (CatchUpDecision.FullViews) CatchUpDecision.of(state, ONE, position);
             assertThat(anew.head()).isEqualTo(2);
             assertThat(anew.views().getFirst().view().members()).isEmpty();
         }
@@ -84,8 +86,8 @@ class CatchUpDecisionTest {
     void aNumberFromTheFutureIsAReset() {
         join(GROUP, "a");
 
-        CatchUpDecision.Anew ofGroup = (CatchUpDecision.Anew) CatchUpDecision.of(state, ONE, Long.MAX_VALUE);
-        CatchUpDecision.Anew ofAll = (CatchUpDecision.Anew) CatchUpDecision.of(state, ALL, 99);
+        CatchUpDecision.FullViews ofGroup = (CatchUpDecision.FullViews) CatchUpDecision.of(state, ONE, Long.MAX_VALUE);
+        CatchUpDecision.FullViews ofAll = (CatchUpDecision.FullViews) CatchUpDecision.of(state, ALL, 99);
 
         assertThat(ofGroup.event()).isEqualTo("reset");
         assertThat(ofGroup.head()).isEqualTo(1);
@@ -105,12 +107,12 @@ class CatchUpDecisionTest {
         }
         join(GROUP, "b");
 
-        assertThat(CatchUpDecision.of(state, ONE, 0)).isInstanceOf(CatchUpDecision.Anew.class);
+        assertThat(CatchUpDecision.of(state, ONE, 0)).isInstanceOf(CatchUpDecision.FullViews.class);
         assertThat(changes(ONE, 1)).hasSize(1);
-        assertThat(CatchUpDecision.of(state, ALL, 0)).isInstanceOf(CatchUpDecision.Anew.class);
+        assertThat(CatchUpDecision.of(state, ALL, 0)).isInstanceOf(CatchUpDecision.FullViews.class);
     }
 
-    private List<ViewChange> changes(Watched watched, long position) {
+    private List<ViewChange> changes(WatchTarget watched, long position) {
         return ((CatchUpDecision.Changes) CatchUpDecision.of(state, watched, position)).changes();
     }
 

@@ -21,7 +21,7 @@ class EventEncoderTest {
 
     @Test
     void anEventOfAGroupHasItsViewAsId() {
-        Frame frame = EventEncoder.ofGroup(List.of(change(9, "g", 4)), NOBODY);
+        EventFrame frame = EventEncoder.ofGroup(List.of(change(9, "g", 4)), NOBODY);
 
         assertThat(frame.number()).isEqualTo(4);
         assertThat(frame.bytes().toString())
@@ -35,11 +35,11 @@ class EventEncoderTest {
 
     @Test
     void onlyTheLastEventOfALogEntryHasAnId() {
-        List<Frame> frames =
+        List<EventFrame> frames =
                 EventEncoder.ofEntries(List.of(change(5, "g", 1), change(5, "h", 3), change(8, "g", 2)), NOBODY);
 
-        assertThat(frames).extracting(Frame::number).containsExactly(5L, 8L);
-        assertThat(frames).extracting(Frame::events).containsExactly(2, 1);
+        assertThat(frames).extracting(EventFrame::number).containsExactly(5L, 8L);
+        assertThat(frames).extracting(EventFrame::events).containsExactly(2, 1);
         assertThat(frames.getFirst().bytes().toString().lines().filter(line -> line.startsWith("id:")))
                 .containsExactly("id: 5");
         assertThat(frames.getFirst().bytes().toString().indexOf("id: 5"))

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @QuarkusTest
 @TestProfile(InMemoryNode.class)
 class KeyWatchApiTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final String namespace = "n" + UUID.randomUUID();
     private final String keys = "/v1/namespaces/" + namespace + "/kv";
@@ -62,7 +62,7 @@ class KeyWatchApiTest {
     @AfterEach
     void everyWatcherIsForgotten() {
         client.close();
-        await().atMost(LIMIT).until(() -> stats.watchers() == 0);
+        await().atMost(TIMEOUT).until(() -> stats.watchers() == 0);
     }
 
     @Test
@@ -131,7 +131,7 @@ class KeyWatchApiTest {
             }
             apply(put("tick", ""));
             int events = 2 + round;
-            await().atMost(LIMIT).until(() -> busy.events.size() == events);
+            await().atMost(TIMEOUT).until(() -> busy.events.size() == events);
         }
 
         apply(put("quiet", ""));
@@ -152,7 +152,7 @@ class KeyWatchApiTest {
         stream.resume();
 
         // The node starts over as soon as it lacks a change. If the socket still has room, writes follow that reset.
-        await().atMost(LIMIT).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             List<String> types = stream.types();
             assertThat(types.lastIndexOf("reset")).isPositive().isLessThan(types.lastIndexOf("synced"));
             assertThat(keysKnownFrom(stream)).containsOnlyKeys("b").containsEntry("b", "last");
@@ -176,7 +176,7 @@ class KeyWatchApiTest {
             for (int i = 1; i <= 8; i++) {
                 apply(large("large"));
                 int events = 2 + i;
-                await().atMost(LIMIT).until(() -> ofTheSameKey.events.size() == events);
+                await().atMost(TIMEOUT).until(() -> ofTheSameKey.events.size() == events);
             }
             apply(put("small", ""));
 
@@ -215,7 +215,7 @@ class KeyWatchApiTest {
 
     private Stream watch(String request) {
         Stream stream = client.open(keys + request, Optional.empty()).join();
-        await().atMost(LIMIT).until(() -> stream.types().contains("synced"));
+        await().atMost(TIMEOUT).until(() -> stream.types().contains("synced"));
         return stream;
     }
 
@@ -235,7 +235,7 @@ class KeyWatchApiTest {
     }
 
     private static void awaitEvents(Stream stream, String... types) {
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(stream.events)
                         .as("ended: %s, comments: %d", stream.ended, stream.comments)
                         .hasSizeGreaterThanOrEqualTo(types.length));

@@ -1,8 +1,8 @@
 package io.groupmembership.node.watch;
 
-import static io.groupmembership.node.watch.MajorityContact.Step.ASK_FOR_BARRIER;
 import static io.groupmembership.node.watch.MajorityContact.Step.END_STREAMS;
 import static io.groupmembership.node.watch.MajorityContact.Step.NOTHING;
+import static io.groupmembership.node.watch.MajorityContact.Step.REQUEST_BARRIER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.node.watch.MajorityContact.Step;
@@ -24,7 +24,7 @@ class MajorityContactTest {
     void aNodeThatAppliesTicksAsksForNoBarrier() {
         for (int tick = 0; tick < 20; tick++) {
             assertThat(checksFor(1, contact)).containsOnly(NOTHING);
-            contact.applied();
+            contact.onApplied();
         }
     }
 
@@ -32,21 +32,21 @@ class MajorityContactTest {
     void streamsEndOnceAfterThreeSecondsWithoutProof() {
         assertThat(checksFor(3, contact))
                 .startsWith(NOTHING)
-                .endsWith(ASK_FOR_BARRIER)
+                .endsWith(REQUEST_BARRIER)
                 .doesNotContain(END_STREAMS);
         assertThat(contact.isLost()).isFalse();
 
         assertThat(contact.check()).isEqualTo(END_STREAMS);
 
-        assertThat(checksFor(60, contact)).containsOnly(ASK_FOR_BARRIER);
+        assertThat(checksFor(60, contact)).containsOnly(REQUEST_BARRIER);
         assertThat(contact.isLost()).isTrue();
     }
 
     @Test
     void barriersKeepStreamsOpenWhileThereAreNoTicks() {
         for (int barrier = 0; barrier < 20; barrier++) {
-            assertThat(checksFor(2, contact)).endsWith(ASK_FOR_BARRIER).doesNotContain(END_STREAMS);
-            contact.barrierPassed();
+            assertThat(checksFor(2, contact)).endsWith(REQUEST_BARRIER).doesNotContain(END_STREAMS);
+            contact.onBarrierPassed();
         }
     }
 
@@ -54,10 +54,10 @@ class MajorityContactTest {
     void anElectionKeepsTheContactButDoesNotRestoreIt() {
         for (int round = 0; round < 5; round++) {
             assertThat(checksFor(2, contact)).doesNotContain(END_STREAMS);
-            contact.majorityIsElecting();
+            contact.onMajorityElecting();
         }
         assertThat(checksFor(4, contact)).containsOnlyOnce(END_STREAMS);
-        contact.majorityIsElecting();
+        contact.onMajorityElecting();
         assertThat(contact.isLost()).isTrue();
     }
 
@@ -65,7 +65,7 @@ class MajorityContactTest {
     void contactReturnsWithTheNextEntryAndCanBeLostAgain() {
         checksFor(10, contact);
 
-        contact.applied();
+        contact.onApplied();
 
         assertThat(contact.isLost()).isFalse();
         assertThat(checksFor(4, contact)).containsOnlyOnce(END_STREAMS);
@@ -73,7 +73,7 @@ class MajorityContactTest {
 
     @Test
     void aSlowSnapshotEndsNoStreamsButOneThatHangsDoes() {
-        contact.snapshotBegins();
+        contact.onSnapshotStarted();
 
         assertThat(checksFor(13, contact)).doesNotContain(END_STREAMS);
         assertThat(contact.check()).isEqualTo(END_STREAMS);
@@ -81,8 +81,8 @@ class MajorityContactTest {
 
     @Test
     void theUsualLimitAppliesAgainAfterASnapshot() {
-        contact.snapshotBegins();
-        contact.applied();
+        contact.onSnapshotStarted();
+        contact.onApplied();
 
         assertThat(checksFor(4, contact)).contains(END_STREAMS);
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class MinorityApiTest {
     private static final String GROUP = "/v1/namespaces/default/groups/minority";
     private static final String KEY = "/v1/namespaces/default/kv/minority";
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Inject
     InMemoryReplica replica;
@@ -56,7 +56,7 @@ class MinorityApiTest {
             replica.setMood(Mood.NO_MAJORITY);
 
             assertThat(untilClosed(ofGroup)).as("a complete response").endsWith("\r\n0\r\n\r\n");
-            await().atMost(LIMIT).until(() -> ofAll.ended && ofKey.ended);
+            await().atMost(TIMEOUT).until(() -> ofAll.ended && ofKey.ended);
             given().get(KEY + "?watch=true").then().statusCode(503);
             try (Socket late = request("/v1/watch")) {
                 assertThat(untilClosed(late)).startsWith("HTTP/1.1 503").contains("no contact with a majority");
@@ -70,9 +70,9 @@ class MinorityApiTest {
                     .then()
                     .statusCode(201);
 
-            await().atMost(LIMIT).until(() -> stale.types().contains("view"));
+            await().atMost(TIMEOUT).until(() -> stale.types().contains("view"));
             given().body("v").put(KEY).then().statusCode(201);
-            await().atMost(LIMIT).until(() -> staleKey.types().contains("put"));
+            await().atMost(TIMEOUT).until(() -> staleKey.types().contains("put"));
             client.open("/v1/watch", Optional.empty()).join();
         }
     }

@@ -12,7 +12,7 @@ import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.watch.EventClient.Event;
 import io.groupmembership.node.watch.EventClient.Stream;
 import io.groupmembership.protocol.HeartbeatMode;

@@ -1,14 +1,14 @@
 package io.groupmembership.node.access.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.node.access.AccessAuthority;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.AccessPolicy;
-import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Authentication;
-import io.groupmembership.node.access.Authority;
 import io.groupmembership.node.access.Caller;
-import io.groupmembership.node.access.Pods.Pod;
-import io.groupmembership.node.access.QuestionCache;
+import io.groupmembership.node.access.ExpiringCache;
+import io.groupmembership.node.access.PodSource.PodIdentity;
+import io.groupmembership.node.access.ResourceAttributes;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,13 +24,13 @@ import java.util.regex.Pattern;
  * Asks the API server for a token's user (TokenReview), a caller's rights (SubjectAccessReview) and a pod's addresses
  * and label. Answers are cached for ten seconds, refusals for three, and failures to get an answer for one.
  */
-public final class KubernetesAuthority implements Authority {
-    private static final Duration HOLDS = Duration.ofSeconds(10);
-    private static final Duration REFUSED = Duration.ofSeconds(3);
-    private static final Duration UNKNOWN = Duration.ofSeconds(1);
+public final class KubernetesAuthority implements AccessAuthority {
+    private static final Duration ALLOWED_TTL = Duration.ofSeconds(10);
+    private static final Duration REFUSED_TTL = Duration.ofSeconds(3);
+    private static final Duration UNKNOWN_TTL = Duration.ofSeconds(1);
 
     /** How long a request waits for a server that was unreachable: one that is back can answer, and agents still wait. */
-    private static final long OUTAGE_PATIENCE_MILLIS = 250;
+    private static final long OUTAGE_TIMEOUT_MILLIS = 250;
 
     private static final int MAX_ANSWERS = 4_096;
     private static final int MAX_TOKEN_CHARACTERS = 8_192;
@@ -38,12 +38,12 @@ public final class KubernetesAuthority implements Authority {
     /** The syntax of service account tokens (RFC 7515); other tokens are refused without a call. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
 
-    private final ApiServer server;
-    private final QuestionCache<String, Authentication> callers;
-    private final QuestionCache<String, AccessDecision> decisions;
-    private final QuestionCache<String, AccessDecision> namespaces;
-    private final QuestionCache<String, AccessDecision> labels;
-    private final QuestionCache<Pod, Optional<Set<InetAddress>>> addresses;
+    private final ApiServerClient server;
+    private final ExpiringCache<String, Authentication> callers;
+    private final ExpiringCache<String, AccessDecision> decisions;
+    private final ExpiringCache<String, AccessDecision> namespaces;
+    private final ExpiringCache<String, AccessDecision> labels;
+    private final ExpiringCache<PodIdentity, Optional<Set<InetAddress>>> addresses;
     private final Optional<String> allowedNamespaces;
 
     /** Empty if it is unknown. */
@@ -56,36 +56,36 @@ public final class KubernetesAuthority implements Authority {
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
     public KubernetesAuthority(URI server, Path credentials, Optional<String> allowedNamespaces, LongSupplier clock) {
-        this.server = new ApiServer(server, credentials);
+        this.server = new ApiServerClient(server, credentials);
         this.allowedNamespaces = allowedNamespaces;
         this.ownNamespace = ServiceAccountFiles.namespace(credentials);
         namespaces = decisions(clock);
         labels = decisions(clock);
-        callers = new QuestionCache<>(
+        callers = new ExpiringCache<>(
                 MAX_ANSWERS,
                 answer -> answer instanceof Authentication.Known,
                 answer -> switch (answer) {
-                    case Authentication.Known _ -> HOLDS;
-                    case Authentication.Refused _ -> REFUSED;
-                    case Authentication.Unknown _ -> UNKNOWN;
+                    case Authentication.Known _ -> ALLOWED_TTL;
+                    case Authentication.Refused _ -> REFUSED_TTL;
+                    case Authentication.Unknown _ -> UNKNOWN_TTL;
                 },
                 clock);
         decisions = decisions(clock);
-        addresses = new QuestionCache<>(
+        addresses = new ExpiringCache<>(
                 MAX_ANSWERS,
                 answer -> answer.isPresent() && !answer.get().isEmpty(),
-                answer -> answer.isPresent() && !answer.get().isEmpty() ? HOLDS : UNKNOWN,
+                answer -> answer.isPresent() && !answer.get().isEmpty() ? ALLOWED_TTL : UNKNOWN_TTL,
                 clock);
     }
 
-    private static QuestionCache<String, AccessDecision> decisions(LongSupplier clock) {
-        return new QuestionCache<>(
+    private static ExpiringCache<String, AccessDecision> decisions(LongSupplier clock) {
+        return new ExpiringCache<>(
                 MAX_ANSWERS,
                 answer -> answer instanceof AccessDecision.Allow,
                 answer -> switch (answer) {
-                    case AccessDecision.Allow _ -> HOLDS;
-                    case AccessDecision.Deny _ -> REFUSED;
-                    case AccessDecision.Unknown _ -> UNKNOWN;
+                    case AccessDecision.Allow _ -> ALLOWED_TTL;
+                    case AccessDecision.Deny _ -> REFUSED_TTL;
+                    case AccessDecision.Unknown _ -> UNKNOWN_TTL;
                 },
                 clock);
     }
@@ -108,14 +108,14 @@ public final class KubernetesAuthority implements Authority {
     }
 
     /** The call goes on after a request has stopped waiting for it. */
-    private <T> CompletableFuture<T> brieflyInAnOutage(CompletableFuture<T> answer, T unknown) {
+    private <T> CompletableFuture<T> withOutageTimeout(CompletableFuture<T> answer, T unknown) {
         return isUnreachable()
-                ? answer.copy().completeOnTimeout(unknown, OUTAGE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                ? answer.copy().completeOnTimeout(unknown, OUTAGE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 : answer;
     }
 
-    private CompletableFuture<AccessDecision> brieflyInAnOutage(CompletableFuture<AccessDecision> decision) {
-        return brieflyInAnOutage(decision, new AccessDecision.Unknown(ApiServer.UNREACHABLE));
+    private CompletableFuture<AccessDecision> withOutageTimeout(CompletableFuture<AccessDecision> decision) {
+        return withOutageTimeout(decision, new AccessDecision.Unknown(ApiServerClient.UNREACHABLE));
     }
 
     public long calls() {
@@ -133,51 +133,56 @@ public final class KubernetesAuthority implements Authority {
             return CompletableFuture.completedFuture(
                     new Authentication.Refused("the token is not a service account token"));
         }
-        return brieflyInAnOutage(
-                callers.ask(
+        return withOutageTimeout(
+                callers.get(
                         AccessPolicy.sha256(token),
-                        () -> server.post("/apis/authentication.k8s.io/v1/tokenreviews", Questions.tokenReview(token))
-                                .thenApply(Questions::authentication)),
-                new Authentication.Unknown(ApiServer.UNREACHABLE));
+                        () -> server.post(
+                                        "/apis/authentication.k8s.io/v1/tokenreviews",
+                                        ApiServerMessages.tokenReview(token))
+                                .thenApply(ApiServerMessages::authentication)),
+                new Authentication.Unknown(ApiServerClient.UNREACHABLE));
     }
 
     @Override
-    public CompletableFuture<AccessDecision> decide(Caller caller, Attributes wanted) {
+    public CompletableFuture<AccessDecision> decide(Caller caller, ResourceAttributes wanted) {
         // a hash, because the names in a path are not validated yet, and may have kilobytes
-        JsonNode review = Questions.subjectAccessReview(caller, scoped(wanted));
-        return brieflyInAnOutage(decisions.ask(
+        JsonNode review = ApiServerMessages.subjectAccessReview(caller, scoped(wanted));
+        return withOutageTimeout(decisions.get(
                 AccessPolicy.sha256(review.toString()),
                 () -> server.post("/apis/authorization.k8s.io/v1/subjectaccessreviews", review)
-                        .thenApply(Questions::decision)));
+                        .thenApply(ApiServerMessages::decision)));
     }
 
     /** These rights count in the nodes' namespace. Otherwise they could only be granted for all clusters. */
-    private Attributes scoped(Attributes wanted) {
+    private ResourceAttributes scoped(ResourceAttributes wanted) {
         return Set.of("backups", "limits", "namespaces").contains(wanted.resource())
-                ? new Attributes(wanted.verb(), wanted.resource(), ownNamespace, wanted.name())
+                ? new ResourceAttributes(wanted.verb(), wanted.resource(), ownNamespace, wanted.name())
                 : wanted;
     }
 
     @Override
-    public CompletableFuture<AccessDecision> decideOn(String namespace) {
+    public CompletableFuture<AccessDecision> decideOnNamespace(String namespace) {
         return allowedNamespaces.isEmpty()
                 ? CompletableFuture.completedFuture(new AccessDecision.Allow("all namespaces are allowed"))
-                : brieflyInAnOutage(namespaces.ask(
+                : withOutageTimeout(namespaces.get(
                         namespace,
-                        () -> server.get(Questions.namespacePath(namespace, allowedNamespaces.get()))
-                                .thenApply(answer -> Questions.allowed(answer, namespace))));
+                        () -> server.get(ApiServerMessages.namespacePath(namespace, allowedNamespaces.get()))
+                                .thenApply(answer -> ApiServerMessages.allowed(answer, namespace))));
     }
 
     @Override
-    public CompletableFuture<AccessDecision> decideOnLabel(Pod pod, String group) {
-        return brieflyInAnOutage(labels.ask(
+    public CompletableFuture<AccessDecision> decideOnLabel(PodIdentity pod, String group) {
+        return withOutageTimeout(labels.get(
                 AccessPolicy.sha256(pod.uid() + "/" + group),
-                () -> server.get(Questions.podPath(pod)).thenApply(answer -> Questions.labelled(answer, pod, group))));
+                () -> server.get(ApiServerMessages.podPath(pod))
+                        .thenApply(answer -> ApiServerMessages.labelled(answer, pod, group))));
     }
 
     @Override
-    public CompletableFuture<Optional<Set<InetAddress>>> addressesOf(Pod pod) {
-        return addresses.ask(
-                pod, () -> server.get(Questions.podPath(pod)).thenApply(answer -> Questions.addresses(answer, pod)));
+    public CompletableFuture<Optional<Set<InetAddress>>> addressesOf(PodIdentity pod) {
+        return addresses.get(
+                pod,
+                () -> server.get(ApiServerMessages.podPath(pod))
+                        .thenApply(answer -> ApiServerMessages.addresses(answer, pod)));
     }
 }

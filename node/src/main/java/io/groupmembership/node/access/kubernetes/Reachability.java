@@ -9,19 +9,19 @@ final class Reachability {
     private long answers;
     private boolean unreachable;
 
-    /** Returns the mark for {@link #ended}. */
-    synchronized long began() {
+    /** Returns the mark for {@link #onCallEnded}. */
+    synchronized long onCallStarted() {
         return answers;
     }
 
-    synchronized void heard(int status) {
+    synchronized void onResponse(int status) {
         if (status < 500) {
             answers++;
             unreachable = false;
         }
     }
 
-    synchronized void ended(long mark) {
+    synchronized void onCallEnded(long mark) {
         unreachable |= answers == mark;
     }
 

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.groups;
 
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.node.recent.RecentChanges;
 import io.groupmembership.protocol.api.Changes;
 import io.vertx.ext.web.RoutingContext;
@@ -28,9 +28,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Tag(name = "groups")
 public class ChangesResource {
     private final RecentChanges recent;
-    private final EncodedBodies bodies;
+    private final JsonBodyEncoder bodies;
 
-    ChangesResource(RecentChanges recent, EncodedBodies bodies) {
+    ChangesResource(RecentChanges recent, JsonBodyEncoder bodies) {
         this.recent = recent;
         this.bodies = bodies;
     }
@@ -47,11 +47,11 @@ public class ChangesResource {
             content = @Content(schema = @Schema(implementation = Changes.class)))
     public CompletionStage<Response> changes(@Context RoutingContext http) {
         List<RecentChanges.Change> changes = recent.newestFirst();
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http,
                 bodies.unshared(
                         changes.size(),
-                        EncodedBodies.REFERENCE_BYTES,
+                        JsonBodyEncoder.REFERENCE_BYTES,
                         json -> StrictJson.mapper().writeValue(json, answer(changes))));
     }
 

@@ -4,14 +4,14 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.state.KeptMembers;
-import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.recent.CurrentProblems;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.api.state.StateWriter;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.response.LargeResponses;
+import io.groupmembership.node.recent.GroupProblemTracker;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.GroupProblems;
 import io.groupmembership.protocol.api.KeptDrains;
@@ -51,24 +51,24 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups", description = "Views, policies, and why memberships ended")
 public class GroupResource {
-    private static final int MOST_DRAINS = 1_000;
+    private static final int MAX_DRAINS = 1_000;
 
-    private final Reads reads;
-    private final Writes writes;
-    private final EncodedBodies bodies;
-    private final Policies policies;
+    private final StateReader reads;
+    private final StateWriter writes;
+    private final JsonBodyEncoder bodies;
+    private final PolicyHandler policies;
     private final RemovalsResource removals;
-    private final SilentResource silent;
-    private final CurrentProblems problems;
+    private final SilentMembersResource silent;
+    private final GroupProblemTracker problems;
 
     GroupResource(
-            Reads reads,
-            Writes writes,
-            EncodedBodies bodies,
-            Policies policies,
+            StateReader reads,
+            StateWriter writes,
+            JsonBodyEncoder bodies,
+            PolicyHandler policies,
             RemovalsResource removals,
-            SilentResource silent,
-            CurrentProblems problems) {
+            SilentMembersResource silent,
+            GroupProblemTracker problems) {
         this.problems = problems;
         this.silent = silent;
         this.policies = policies;
@@ -106,12 +106,12 @@ public class GroupResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         MetadataFilter filter = MetadataFilter.of(http);
-        return LargeAnswers.of(
-                http, reads.read(http, state -> ViewReading.of(state, group)).thenCompose(reading -> {
-                    if (!reading.known()) {
+        return LargeResponses.of(
+                http, reads.read(http, state -> ViewSnapshot.of(state, group)).thenCompose(snapshot -> {
+                    if (!snapshot.known()) {
                         throw unknown(group);
                     }
-                    return bodies.view(reading, filter);
+                    return bodies.view(snapshot, filter);
                 }));
     }
 
@@ -137,7 +137,7 @@ public class GroupResource {
         GroupKey group = ResourceNames.group(namespace, groupName);
         return writes.propose(http, List.of(namespace, groupName), _ -> {}, new Command.DeleteGroup(group))
                 .thenApply(result -> {
-                    Refusals.accepted(result);
+                    Refusals.requireAccepted(result);
                     return Response.noContent().build();
                 });
     }
@@ -219,7 +219,7 @@ public class GroupResource {
     public CompletionStage<GroupProblems> problems(
             @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        return reads.readHere(state -> problems.of(state, group)).thenApply(all -> new GroupProblems(all.size(), all));
+        return reads.readLocal(state -> problems.of(state, group)).thenApply(all -> new GroupProblems(all.size(), all));
     }
 
     @GET
@@ -237,7 +237,7 @@ public class GroupResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        return reads.read(http, state -> new KeptDrains(state.keptDrains(group, MOST_DRAINS)));
+        return reads.read(http, state -> new KeptDrains(state.keptDrains(group, MAX_DRAINS)));
     }
 
     static Removal removal(RemovalRecord record, boolean kept) {
@@ -276,7 +276,7 @@ public class GroupResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        return reads.read(http, state -> Policies.describe(state, group));
+        return reads.read(http, state -> PolicyHandler.describe(state, group));
     }
 
     @PUT

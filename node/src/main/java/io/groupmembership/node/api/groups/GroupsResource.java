@@ -2,9 +2,9 @@ package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.protocol.api.Groups;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.GET;
@@ -29,10 +29,10 @@ public class GroupsResource {
     /** The heap of one group of the answer. */
     private static final int GROUP_BYTES = 256;
 
-    private final Reads reads;
-    private final EncodedBodies bodies;
+    private final StateReader reads;
+    private final JsonBodyEncoder bodies;
 
-    GroupsResource(Reads reads, EncodedBodies bodies) {
+    GroupsResource(StateReader reads, JsonBodyEncoder bodies) {
         this.reads = reads;
         this.bodies = bodies;
     }
@@ -47,7 +47,7 @@ public class GroupsResource {
             description = "The groups",
             content = @Content(schema = @Schema(implementation = Groups.class)))
     public CompletionStage<Response> groups(@Context RoutingContext http) {
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http,
                 reads.read(http, GroupsResource::groups)
                         .thenCompose(groups -> bodies.unshared(

@@ -6,10 +6,10 @@ import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.protocol.api.LeadRequest;
 import io.groupmembership.protocol.api.LeadResponse;
 import io.groupmembership.protocol.api.Leaders;
@@ -48,11 +48,11 @@ public class LeadersResource {
     /** What a term takes until it is written, with its texts. */
     private static final int TERM_BYTES = 512;
 
-    private final Reads reads;
-    private final EncodedBodies bodies;
-    private final LeadMoves moves;
+    private final StateReader reads;
+    private final JsonBodyEncoder bodies;
+    private final LeadTransferHandler moves;
 
-    LeadersResource(Reads reads, EncodedBodies bodies, LeadMoves moves) {
+    LeadersResource(StateReader reads, JsonBodyEncoder bodies, LeadTransferHandler moves) {
         this.moves = moves;
         this.reads = reads;
         this.bodies = bodies;
@@ -80,7 +80,7 @@ public class LeadersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         Optional<Long> at = RemovalsResource.millis(http, "at");
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http, reads.read(http, state -> leaders(state, group, at)).thenCompose(found -> {
                     Leaders leaders = found.orElseThrow(() -> GroupResource.unknown(group));
                     return bodies.unshared(

@@ -3,7 +3,7 @@ package io.groupmembership.node.api.groups;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ViewChange;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Map;

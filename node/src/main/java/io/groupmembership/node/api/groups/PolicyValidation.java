@@ -3,7 +3,7 @@ package io.groupmembership.node.api.groups;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.detection.ClusterTiming;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.Policy;
 
@@ -14,16 +14,17 @@ public final class PolicyValidation {
     /** Returns the policy with the seats that it needs in this cluster. */
     public static GroupPolicy policy(Policy request, ClusterTiming timing) {
         GroupPolicy policy = outlasting(request, policy(request));
-        Integer most = request.seats();
-        if (most != null && most != 1 && most != Member.THREE_SEATS.size()) {
-            throw Problems.invalidField("seats", "must be 1 or 3, not " + most);
+        Integer max = request.seats();
+        if (max != null && max != 1 && max != Member.THREE_SEATS.size()) {
+            throw Problems.invalidField("seats", "must be 1 or 3, not " + max);
         }
-        boolean onlyOne = most != null && most == 1;
+        boolean onlyOne = max != null && max == 1;
         GroupPolicy.Seats seats = onlyOne ? GroupPolicy.Seats.ONE : timing.seatsFor(policy);
-        timing.refusalReason(policy).filter(_ -> seats == GroupPolicy.Seats.ONE).ifPresent(why -> {
+        timing.refusalReason(policy).filter(_ -> seats == GroupPolicy.Seats.ONE).ifPresent(reason -> {
             throw Problems.invalidField(
                     "intervalMillis",
-                    "and misses do not fit this cluster: " + why + (onlyOne ? ", or three seats" : ": 3 always fit"));
+                    "and misses do not fit this cluster: " + reason
+                            + (onlyOne ? ", or three seats" : ": 3 always fit"));
         });
         return policy.with(seats).preempting(Boolean.TRUE.equals(request.preempt()));
     }
@@ -63,9 +64,9 @@ public final class PolicyValidation {
         return policy;
     }
 
-    private static long within(String field, long value, long least, long most) {
-        if (value < least || value > most) {
-            throw Problems.invalidField(field, "must be " + least + " to " + most + ", not " + value);
+    private static long within(String field, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw Problems.invalidField(field, "must be " + min + " to " + max + ", not " + value);
         }
         return value;
     }

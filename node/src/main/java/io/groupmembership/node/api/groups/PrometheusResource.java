@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.PodRun;
 import io.vertx.ext.web.RoutingContext;
@@ -53,10 +53,10 @@ public class PrometheusResource {
     /** Characters that label names can't have. Prometheus rejects the whole list if there is one. */
     private static final Pattern NOT_IN_LABELS = Pattern.compile("[^a-zA-Z0-9]");
 
-    private final Reads reads;
-    private final EncodedBodies bodies;
+    private final StateReader reads;
+    private final JsonBodyEncoder bodies;
 
-    PrometheusResource(Reads reads, EncodedBodies bodies) {
+    PrometheusResource(StateReader reads, JsonBodyEncoder bodies) {
         this.reads = reads;
         this.bodies = bodies;
     }
@@ -89,19 +89,20 @@ public class PrometheusResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         MetadataFilter filter = MetadataFilter.of(http);
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http,
-                reads.read(http, state -> ViewReading.of(state, group))
-                        .thenApply(reading -> reading.view().members())
-                        .thenCompose(members -> bodies.unshared(members.size(), EncodedBodies.REFERENCE_BYTES, json -> {
-                            json.writeStartArray();
-                            for (Member member : filter.select(members)) {
-                                if (!failsItsCheck(member)) {
-                                    write(json, group, member);
-                                }
-                            }
-                            json.writeEndArray();
-                        })));
+                reads.read(http, state -> ViewSnapshot.of(state, group))
+                        .thenApply(snapshot -> snapshot.view().members())
+                        .thenCompose(members ->
+                                bodies.unshared(members.size(), JsonBodyEncoder.REFERENCE_BYTES, json -> {
+                                    json.writeStartArray();
+                                    for (Member member : filter.select(members)) {
+                                        if (!failsItsCheck(member)) {
+                                            write(json, group, member);
+                                        }
+                                    }
+                                    json.writeEndArray();
+                                })));
     }
 
     /** A pod that is only not ready stays a target, as in Prometheus's own discovery of pods. */

@@ -3,11 +3,11 @@ package io.groupmembership.node.api.groups;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.RemovalRecord;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.QueryParameters;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.RemovalReason;
 import io.groupmembership.protocol.api.Removals;
@@ -40,10 +40,10 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
 public class RemovalsResource {
-    private final Reads reads;
-    private final EncodedBodies bodies;
+    private final StateReader reads;
+    private final JsonBodyEncoder bodies;
 
-    RemovalsResource(Reads reads, EncodedBodies bodies) {
+    RemovalsResource(StateReader reads, JsonBodyEncoder bodies) {
         this.reads = reads;
         this.bodies = bodies;
     }
@@ -71,11 +71,11 @@ public class RemovalsResource {
     /** @param group empty for all groups */
     CompletionStage<Response> removals(RoutingContext http, Optional<GroupKey> group) {
         long sinceMillis = millis(http, "since").orElse(Long.MIN_VALUE);
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http,
                 reads.read(http, state -> state.removals(group, sinceMillis))
                         .thenCompose(records -> bodies.unshared(
-                                records.size(), EncodedBodies.REFERENCE_BYTES, json -> write(json, records))));
+                                records.size(), JsonBodyEncoder.REFERENCE_BYTES, json -> write(json, records))));
     }
 
     static Optional<Long> millis(RoutingContext http, String parameter) {

@@ -5,17 +5,17 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
-import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.CollectedBody;
-import io.groupmembership.node.http.Incarnations;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.OutageAccess;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.QueryParameters;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.api.state.StateWriter;
+import io.groupmembership.node.http.auth.HeartbeatKeyAccess;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.IncarnationParameters;
+import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.api.ShardReport;
@@ -61,12 +61,12 @@ public class ShardsResource {
     /** The heap of a taker, or of the owners and heirs of 16 shards. */
     private static final int ITEM_BYTES = 256;
 
-    private final Reads reads;
-    private final Writes writes;
-    private final EncodedBodies bodies;
-    private final OutageAccess outage;
+    private final StateReader reads;
+    private final StateWriter writes;
+    private final JsonBodyEncoder bodies;
+    private final HeartbeatKeyAccess outage;
 
-    ShardsResource(Reads reads, Writes writes, EncodedBodies bodies, OutageAccess outage) {
+    ShardsResource(StateReader reads, StateWriter writes, JsonBodyEncoder bodies, HeartbeatKeyAccess outage) {
         this.outage = outage;
         this.reads = reads;
         this.writes = writes;
@@ -99,7 +99,7 @@ public class ShardsResource {
                     .thenApply(summary -> Response.ok(summary.describe(System.currentTimeMillis(), null))
                             .build());
         }
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http,
                 reads.read(http, state -> state.shards(group).orElse(ShardMap.NONE))
                         .thenCompose(map -> bodies.unshared(
@@ -136,7 +136,7 @@ public class ShardsResource {
                         List.of(namespace, groupName, "shards"),
                         digest -> digest.add(count),
                         new Command.PutShards(group, count))
-                .thenAccept(Refusals::accepted)
+                .thenAccept(Refusals::requireAccepted)
                 .thenApply(_ -> settings);
     }
 
@@ -163,42 +163,47 @@ public class ShardsResource {
             @PathParam("memberId") String memberId,
             @Context RoutingContext http) {
         ShardReport report = CollectedBody.json(http, ShardReport.class);
-        Command.ReportShards asked = new Command.ReportShards(
+        Command.ReportShards requested = new Command.ReportShards(
                 ResourceNames.group(namespace, groupName),
                 ResourceNames.memberId(memberId),
-                Incarnations.required(http),
+                IncarnationParameters.required(http),
                 upTo("capacity", report.capacity(), Limits.SHARDS),
                 grants(Objects.requireNonNullElse(report.released(), List.of())),
                 Optional.ofNullable(report.failures())
                         .map(ShardsResource::failures)
                         // such a record must not raise the level
                         .filter(_ -> writes.level().includes(FormatLevel.LEVEL_8)));
-        return (OutageAccess.isByKey(http) ? givingUp(http, asked) : CompletableFuture.completedFuture(asked))
+        return (HeartbeatKeyAccess.isByHeartbeatKey(http)
+                        ? restrictToReleases(http, requested)
+                        : CompletableFuture.completedFuture(requested))
                 .thenCompose(command -> writes.propose(
                         http,
                         List.of(namespace, groupName, "members", memberId, "shards"),
-                        digest -> digest.add(asked.toString()),
+                        digest -> digest.add(requested.toString()),
                         command))
-                .thenAccept(Refusals::accepted)
+                .thenAccept(Refusals::requireAccepted)
                 .thenApply(_ -> Response.noContent().build());
     }
 
     /** A heartbeat key can't raise the capacity. The releases of such a report still count: others wait for them. */
-    private CompletableFuture<Command.ReportShards> givingUp(RoutingContext http, Command.ReportShards asked) {
-        return reads.readLatest(state -> state.shardsOf(asked.group(), asked.memberId(), asked.incarnation()))
+    private CompletableFuture<Command.ReportShards> restrictToReleases(
+            RoutingContext http, Command.ReportShards requested) {
+        return reads.readLatest(
+                        state -> state.shardsOf(requested.group(), requested.memberId(), requested.incarnation()))
                 .thenApply(list -> {
                     int capacity = Math.min(
-                            asked.capacity(), list.orElse(ShardList.NONE).capacity());
-                    outage.confirm(
+                            requested.capacity(), list.orElse(ShardList.NONE).capacity());
+                    outage.checkBody(
                             http,
-                            capacity == asked.capacity() || !asked.released().isEmpty());
+                            capacity == requested.capacity()
+                                    || !requested.released().isEmpty());
                     return new Command.ReportShards(
-                            asked.group(),
-                            asked.memberId(),
-                            asked.incarnation(),
+                            requested.group(),
+                            requested.memberId(),
+                            requested.incarnation(),
                             capacity,
-                            asked.released(),
-                            asked.failures());
+                            requested.released(),
+                            requested.failures());
                 });
     }
 
@@ -238,9 +243,9 @@ public class ShardsResource {
         return List.copyOf(failures.values());
     }
 
-    private static int upTo(String field, @Nullable Integer number, int most) {
-        if (number == null || number < 0 || number > most) {
-            throw Problems.invalidField(field, number == null ? "is required" : "must be 0 to " + most);
+    private static int upTo(String field, @Nullable Integer number, int max) {
+        if (number == null || number < 0 || number > max) {
+            throw Problems.invalidField(field, number == null ? "is required" : "must be 0 to " + max);
         }
         return number;
     }

@@ -2,7 +2,7 @@ package io.groupmembership.node.api.keys;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.PUT;
@@ -28,9 +28,9 @@ public class IfLeaderResource {
     private static final String ONLY_IF =
             " only if this fencing token leads the group when the write is applied. Needs format level 5.";
 
-    private final KeyWrites writes;
+    private final KeyWriteHandler writes;
 
-    IfLeaderResource(KeyWrites writes) {
+    IfLeaderResource(KeyWriteHandler writes) {
         this.writes = writes;
     }
 
@@ -66,10 +66,10 @@ public class IfLeaderResource {
         return writes.delete(namespace, key, leader(namespace, group, token), http);
     }
 
-    private static Optional<KeyWrites.Fence> leader(String namespace, String group, String token) {
+    private static Optional<KeyWriteHandler.Fence> leader(String namespace, String group, String token) {
         GroupKey key = ResourceNames.group(namespace, group);
         long number = ResourceNames.token(token);
         return Optional.of(
-                new KeyWrites.Fence(group + ":" + number, write -> new Command.IfLeader(key, number, write)));
+                new KeyWriteHandler.Fence(group + ":" + number, write -> new Command.IfLeader(key, number, write)));
     }
 }

@@ -2,7 +2,7 @@ package io.groupmembership.node.api.keys;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.protocol.lease.Grant;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.DELETE;
@@ -26,9 +26,9 @@ public class IfOwnerResource {
     private static final String ONLY_IF =
             " only if this fencing token owns the shard when the write is applied. Needs format level 7.";
 
-    private final KeyWrites writes;
+    private final KeyWriteHandler writes;
 
-    IfOwnerResource(KeyWrites writes) {
+    IfOwnerResource(KeyWriteHandler writes) {
         this.writes = writes;
     }
 
@@ -66,10 +66,10 @@ public class IfOwnerResource {
         return writes.delete(namespace, key, owner(namespace, group, shard, token), http);
     }
 
-    private static Optional<KeyWrites.Fence> owner(String namespace, String group, String shard, String token) {
+    private static Optional<KeyWriteHandler.Fence> owner(String namespace, String group, String shard, String token) {
         GroupKey key = ResourceNames.group(namespace, group);
         Grant grant = new Grant(ResourceNames.shard(shard), ResourceNames.token(token));
-        return Optional.of(new KeyWrites.Fence(
+        return Optional.of(new KeyWriteHandler.Fence(
                 group + ":" + grant.shard() + ":" + grant.token(), write -> new Command.IfOwner(key, grant, write)));
     }
 }

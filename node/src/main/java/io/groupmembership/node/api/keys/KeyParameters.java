@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.keys;
 
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.QueryParameters;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.QueryParameters;
 import io.groupmembership.protocol.Names;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.groupmembership.node.api.keys;
 
 import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.kv.KvEntry;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.Answers;
-import io.groupmembership.node.http.EncodedBody;
-import io.groupmembership.node.http.EntityTags;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.RequestHeaders;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.http.SharedBuffers;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.memory.EncodedBody;
+import io.groupmembership.node.http.memory.SharedBuffers;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.EntityTags;
+import io.groupmembership.node.http.request.RequestHeaders;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.response.ResponseCleanup;
 import io.groupmembership.protocol.api.KeyVersion;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.impl.BufferImpl;
@@ -45,11 +45,11 @@ public class KeyValueResource {
     /** A connection copies a value of up to this size, which is quicker than sharing it. */
     private static final int COPIED_BYTES = 16 * 1024;
 
-    private final Reads reads;
-    private final KeyWrites writes;
+    private final StateReader reads;
+    private final KeyWriteHandler writes;
     private final SharedBuffers buffers;
 
-    KeyValueResource(Reads reads, KeyWrites writes, SharedBuffers buffers) {
+    KeyValueResource(StateReader reads, KeyWriteHandler writes, SharedBuffers buffers) {
         this.buffers = buffers;
         this.reads = reads;
         this.writes = writes;
@@ -96,7 +96,7 @@ public class KeyValueResource {
         record Value(String key, long version) {}
         EncodedBody body = buffers.share(
                 new Value(storeKey, entry.version()), BufferImpl.buffer(Unpooled.wrappedBuffer(entry.value())));
-        Answers.whenOver(http, body::release);
+        ResponseCleanup.onEnd(http, body::release);
         return body;
     }
 

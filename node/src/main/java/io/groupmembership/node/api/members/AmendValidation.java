@@ -2,7 +2,7 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.availability.GroupDiagnosis;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.AmendRequest;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ final class AmendValidation {
 
     /**
      * @param metadata the member's current metadata, as far as this node knows it
-     * @return the amendments without the token, which {@link Handovers} adds
+     * @return the amendments without the token, which {@link HandoverHandler} adds
      */
     static List<Amendment> amendments(AmendRequest request, Map<String, String> metadata) {
         if (request.token() != null && !Boolean.FALSE.equals(request.lead())) {
@@ -53,7 +53,7 @@ final class AmendValidation {
             amendments.add(new Amendment.Described(
                     metadata.containsKey(PodRun.POD_UID)
                             ? markedAsTerminating(metadata, request.metadata())
-                            : MetadataRules.check("metadata", request.metadata())));
+                            : MetadataValidation.check("metadata", request.metadata())));
         }
         if (amendments.isEmpty()) {
             throw Problems.invalidField("drained", "is required, or else ready, lead or metadata");
@@ -68,7 +68,7 @@ final class AmendValidation {
         }
         Map<String, @Nullable String> marked = new HashMap<>(metadata);
         marked.put(GroupDiagnosis.FAILED_TOKEN, Long.toString(token));
-        return new Amendment.Described(MetadataRules.check("metadata", marked));
+        return new Amendment.Described(MetadataValidation.check("metadata", marked));
     }
 
     /** A request may replace a pod's metadata only to add this mark. */

@@ -7,12 +7,12 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.IdempotencyKeys;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.CollectedBody;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.RequestHeaders;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.recent.MissedHeartbeats;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.RequestHeaders;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.recent.AvailabilityTracker;
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
@@ -43,15 +43,15 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "members", description = "Join and leave a group")
 public class EvidenceResource {
-    private final ProvenEnds ends;
-    private final MissedHeartbeats missed;
-    private final PodRuns runs;
-    private final Reads reads;
+    private final EvidenceRemovals removals;
+    private final AvailabilityTracker tracker;
+    private final PodRunChecker runs;
+    private final StateReader reads;
 
-    EvidenceResource(ProvenEnds ends, MissedHeartbeats missed, PodRuns runs, Reads reads) {
+    EvidenceResource(EvidenceRemovals removals, AvailabilityTracker tracker, PodRunChecker runs, StateReader reads) {
         this.reads = reads;
-        this.ends = ends;
-        this.missed = missed;
+        this.removals = removals;
+        this.tracker = tracker;
         this.runs = runs;
     }
 
@@ -82,7 +82,7 @@ public class EvidenceResource {
         boolean byPerson = Boolean.TRUE.equals(request.byPerson());
         CompletableFuture<Void> checked =
                 byPerson ? requireNoAnswer(http, group, ended) : CompletableFuture.completedFuture(null);
-        return checked.thenCompose(_ -> ends.remove(http, group, state -> {
+        return checked.thenCompose(_ -> removals.remove(http, group, state -> {
                     List<Command.Removal> targets = targets(state, group, ended, byPerson ? "person" : "kubelet");
                     if (byPerson) {
                         requireSilence(state, targets);
@@ -108,13 +108,13 @@ public class EvidenceResource {
             description = "How many memberships ended, or will end when their leases expire",
             content = @Content(schema = @Schema(implementation = EvidenceResponse.class)))
     @APIResponse(responseCode = "404", ref = "NotFound")
-    public CompletionStage<EvidenceResponse> look(
+    public CompletionStage<EvidenceResponse> checkPods(
             @PathParam("namespace") String namespace,
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         IdempotencyKeys.check(RequestHeaders.single(http.request(), IdempotencyKeys.HEADER));
-        return runs.look(group, EvidenceValidation.ended(CollectedBody.json(http, EvidenceRequest.class)))
+        return runs.checkPods(group, EvidenceValidation.ended(CollectedBody.json(http, EvidenceRequest.class)))
                 .thenApply(EvidenceResponse::new);
     }
 
@@ -129,7 +129,7 @@ public class EvidenceResource {
                                         .stream())
                                 .toList())
                 .thenCompose(members -> CompletableFuture.allOf(members.stream()
-                        .map(member -> missed.probe(group, member).thenAcceptAsync(answer -> {
+                        .map(member -> tracker.probe(group, member).thenAcceptAsync(answer -> {
                             if (answer != Availability.SILENT) {
                                 throw Problems.conflict(
                                         "still-answering",
@@ -140,7 +140,7 @@ public class EvidenceResource {
     }
 
     private void requireSilence(MembershipState state, List<Command.Removal> targets) {
-        Set<Long> silent = missed.now(state, System.nanoTime()).stream()
+        Set<Long> silent = tracker.silentMembers(state, System.nanoTime()).stream()
                 .map(one -> one.member().incarnation())
                 .collect(Collectors.toSet());
         for (Command.Removal target : targets) {

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Evidence;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class EvidenceValidation {
         if (text.length() > Evidence.MAX_TEXT) {
             throw Problems.invalidField(field, "must have at most " + Evidence.MAX_TEXT + " characters");
         }
-        if (MetadataRules.utf8Bytes(text) < 0) {
+        if (MetadataValidation.utf8Bytes(text) < 0) {
             throw Problems.invalidField(field, "must be valid Unicode text");
         }
         return text;

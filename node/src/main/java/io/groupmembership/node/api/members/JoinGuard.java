@@ -4,12 +4,12 @@ import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
-import io.groupmembership.node.access.Pods.Pod;
-import io.groupmembership.node.access.SelfRule;
-import io.groupmembership.node.http.AccessAudit;
-import io.groupmembership.node.http.AccessGrant;
-import io.groupmembership.node.http.AccessGuard;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.access.PodSelfAccess;
+import io.groupmembership.node.access.PodSource.PodIdentity;
+import io.groupmembership.node.http.auth.AccessAudit;
+import io.groupmembership.node.http.auth.AccessGrant;
+import io.groupmembership.node.http.auth.AccessGuard;
+import io.groupmembership.node.http.problem.Problems;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.net.InetAddress;
@@ -27,15 +27,15 @@ class JoinGuard {
     private final AccessControl control;
     private final AccessGuard guard;
     private final AccessAudit audit;
-    private final JoinNetworks networks;
-    private final LoopbackJoins loopback;
+    private final ProbeNetworkGuard networks;
+    private final LoopbackGuard loopback;
 
     JoinGuard(
             AccessControl control,
             AccessGuard guard,
             AccessAudit audit,
-            JoinNetworks networks,
-            LoopbackJoins loopback) {
+            ProbeNetworkGuard networks,
+            LoopbackGuard loopback) {
         this.loopback = loopback;
         this.networks = networks;
         this.control = control;
@@ -45,7 +45,7 @@ class JoinGuard {
 
     /** Completes if all may join, and fails with a problem otherwise. */
     CompletableFuture<?> admit(RoutingContext http, GroupKey group, List<Joiner> joiners) {
-        Optional<AccessGrant> grant = AccessGrant.of(http).filter(AccessGrant::asItself);
+        Optional<AccessGrant> grant = AccessGrant.of(http).filter(AccessGrant::isSelfJoin);
         return grant.isEmpty()
                 ? checkAddresses(http, joiners)
                 : admit(http, grant.get(), group, joiners).thenCompose(_ -> checkAddresses(http, joiners));
@@ -58,10 +58,10 @@ class JoinGuard {
 
     private CompletableFuture<Boolean> admit(
             RoutingContext http, AccessGrant grant, GroupKey group, List<Joiner> joiners) {
-        Pod pod = grant.caller().pod().orElseThrow();
+        PodIdentity pod = grant.caller().pod().orElseThrow();
         Optional<String> other = joiners.stream()
                 .flatMap(
-                        joiner -> SelfRule.joinProblem(
+                        joiner -> PodSelfAccess.joinProblem(
                                 pod,
                                 group.namespace(),
                                 joiner.spec().memberId(),
@@ -69,17 +69,20 @@ class JoinGuard {
                                 .stream())
                 .findFirst();
         if (other.isPresent()) {
-            return byRight(http, grant, other.get());
+            return authorizeByRight(http, grant, other.get());
         }
-        return control.authority().orElseThrow().decideOn(pod.namespace()).thenCompose(decision -> switch (decision) {
-            case AccessDecision.Allow _ -> atItsAddresses(http, grant, pod, joiners);
-            case AccessDecision.Deny(String reason) -> byRight(http, grant, reason);
-            case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
-        });
+        return control.authority()
+                .orElseThrow()
+                .decideOnNamespace(pod.namespace())
+                .thenCompose(decision -> switch (decision) {
+                    case AccessDecision.Allow _ -> checkPodAddresses(http, grant, pod, joiners);
+                    case AccessDecision.Deny(String reason) -> authorizeByRight(http, grant, reason);
+                    case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
+                });
     }
 
-    private CompletableFuture<Boolean> atItsAddresses(
-            RoutingContext http, AccessGrant grant, Pod pod, List<Joiner> joiners) {
+    private CompletableFuture<Boolean> checkPodAddresses(
+            RoutingContext http, AccessGrant grant, PodIdentity pod, List<Joiner> joiners) {
         return control.authority().orElseThrow().addressesOf(pod).thenCompose(addresses -> {
             if (addresses.isEmpty()) {
                 throw Problems.unavailable("the Kubernetes API server did not tell the addresses of pod " + pod.name());
@@ -88,28 +91,28 @@ class JoinGuard {
                     .flatMap(joiner -> addressProblem(joiner, addresses.get()).stream())
                     .findFirst();
             if (foreign.isPresent()) {
-                return byRight(http, grant, foreign.get());
+                return authorizeByRight(http, grant, foreign.get());
             }
-            audit.allowed(http, grant.caller(), grant.wanted(), "the pod itself");
+            audit.logAllowed(http, grant.caller(), grant.wanted(), "the pod itself");
             return CompletableFuture.completedFuture(true);
         });
     }
 
     private static Optional<String> addressProblem(Joiner joiner, Set<InetAddress> addresses) {
-        return SelfRule.addressProblem(
-                        "address", JoinNetworks.host(joiner.spec().address()), addresses)
-                .or(() -> SelfRule.addressProblem(
-                        "heartbeatAddress", JoinNetworks.host(joiner.spec().heartbeatAddress()), addresses));
+        return PodSelfAccess.addressProblem(
+                        "address", ProbeNetworkGuard.host(joiner.spec().address()), addresses)
+                .or(() -> PodSelfAccess.addressProblem(
+                        "heartbeatAddress", ProbeNetworkGuard.host(joiner.spec().heartbeatAddress()), addresses));
     }
 
-    private CompletableFuture<Boolean> byRight(RoutingContext http, AccessGrant grant, String notItself) {
+    private CompletableFuture<Boolean> authorizeByRight(RoutingContext http, AccessGrant grant, String notItself) {
         return control.decide(grant.caller(), grant.wanted()).thenApply(decision -> switch (decision) {
             case AccessDecision.Allow(String reason) -> {
-                audit.allowed(http, grant.caller(), grant.wanted(), reason);
+                audit.logAllowed(http, grant.caller(), grant.wanted(), reason);
                 yield true;
             }
             case AccessDecision.Deny(String reason) ->
-                throw guard.forbidden(http, grant.caller(), grant.wanted(), notItself + "; " + reason);
+                throw guard.denyForbidden(http, grant.caller(), grant.wanted(), notItself + "; " + reason);
             case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
         });
     }

@@ -2,9 +2,9 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.MemberSpec;
-import io.groupmembership.node.http.Instances;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.InstanceIds;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
@@ -52,7 +52,7 @@ final class JoinValidation {
         if (replaces != null && replaces < 1) {
             throw Problems.invalidField("replaces", "must be an incarnation, 1 or more");
         }
-        Map<String, String> metadata = MetadataRules.check("metadata", request.metadata());
+        Map<String, String> metadata = MetadataValidation.check("metadata", request.metadata());
         return new Joiner(
                 withReadiness(MemberSpec.of(memberId, address, mode, heartbeatAddress, instance, metadata), request),
                 replaces == null ? OptionalLong.empty() : OptionalLong.of(replaces));
@@ -149,7 +149,7 @@ final class JoinValidation {
         if (text == null) {
             return Optional.empty();
         }
-        return Optional.of(Instances.parse(text).orElseThrow(() -> Problems.invalidField(field, "must be a UUID")));
+        return Optional.of(InstanceIds.parse(text).orElseThrow(() -> Problems.invalidField(field, "must be a UUID")));
     }
 
     private static void hostPort(String field, String text) {

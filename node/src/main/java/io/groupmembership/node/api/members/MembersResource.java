@@ -5,9 +5,9 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.api.state.IdempotencyKeys;
 import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.http.CollectedBody;
-import io.groupmembership.node.http.RequestHeaders;
-import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.request.RequestHeaders;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
@@ -56,13 +56,18 @@ public class MembersResource {
     private final Executor readers = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("gm-parse-", 0).factory());
 
-    private final Joins joins;
+    private final JoinHandler joins;
     private final MemberKeyProvider keys;
-    private final Amendments amendments;
-    private final Leaves leaves;
-    private final PodsWithoutAgent pods;
+    private final AmendHandler amendments;
+    private final LeaveHandler leaves;
+    private final AgentlessPodHandler pods;
 
-    MembersResource(Joins joins, MemberKeyProvider keys, Amendments amendments, Leaves leaves, PodsWithoutAgent pods) {
+    MembersResource(
+            JoinHandler joins,
+            MemberKeyProvider keys,
+            AmendHandler amendments,
+            LeaveHandler leaves,
+            AgentlessPodHandler pods) {
         this.joins = joins;
         this.keys = keys;
         this.amendments = amendments;
@@ -106,14 +111,15 @@ public class MembersResource {
             @PathParam("group") String groupName,
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        Joins.Asked asked = Joins.Asked.one(group, CollectedBody.json(http, JoinRequest.class));
-        return joins.join(http, asked)
+        JoinHandler.ValidatedJoin request =
+                JoinHandler.ValidatedJoin.one(group, CollectedBody.json(http, JoinRequest.class));
+        return joins.join(http, request)
                 .thenApply(result -> joined(
-                        group, asked.joiners().getFirst(), result.results().getFirst()));
+                        group, request.joiners().getFirst(), result.results().getFirst()));
     }
 
     private Response joined(GroupKey group, Joiner joiner, Result result) {
-        Refusals.accepted(result);
+        Refusals.requireAccepted(result);
         if (result instanceof Result.Revoked predecessor) {
             return Response.status(202)
                     .header("Retry-After", "1")
@@ -122,8 +128,8 @@ public class MembersResource {
                     .build();
         }
         Result.Joined joined = (Result.Joined) result;
-        Response.ResponseBuilder answer = Response.status(JoinAnswers.status(joined))
-                .entity(JoinAnswers.response(
+        Response.ResponseBuilder answer = Response.status(JoinResponses.status(joined))
+                .entity(JoinResponses.response(
                         group, joiner, joined, keys, joiner.spec().hasAgent() && joins.outlasts(group)));
         if (joined.created()) {
             answer.header(
@@ -162,7 +168,7 @@ public class MembersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         IdempotencyKeys.check(RequestHeaders.single(http.request(), IdempotencyKeys.HEADER));
-        Joiner joiner = PodsWithoutAgent.joiner(CollectedBody.json(http, JoinRequest.class));
+        Joiner joiner = AgentlessPodHandler.joiner(CollectedBody.json(http, JoinRequest.class));
         return pods.add(http, group, joiner.spec()).thenApply(result -> joined(group, joiner, result));
     }
 
@@ -185,12 +191,13 @@ public class MembersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         byte[] body = CollectedBody.bytes(http);
-        Supplier<Joins.Asked> parse = () -> Joins.Asked.batch(group, CollectedBody.json(http, BatchJoinRequest.class));
-        CompletableFuture<Joins.Asked> parsed = body.length <= LONG_BODY_BYTES
+        Supplier<JoinHandler.ValidatedJoin> parse =
+                () -> JoinHandler.ValidatedJoin.batch(group, CollectedBody.json(http, BatchJoinRequest.class));
+        CompletableFuture<JoinHandler.ValidatedJoin> parsed = body.length <= LONG_BODY_BYTES
                 ? CompletableFuture.completedFuture(parse.get())
                 : CompletableFuture.supplyAsync(parse, readers);
-        return parsed.thenCompose(asked -> joins.join(http, asked)
-                .thenApply(result -> Response.ok(JoinAnswers.batch(group, asked.joiners(), result.results(), keys))
+        return parsed.thenCompose(request -> joins.join(http, request)
+                .thenApply(result -> Response.ok(JoinResponses.batch(group, request.joiners(), result.results(), keys))
                         .build()));
     }
 

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.namespaces;
 
 import io.groupmembership.membership.NamespaceLimitSetting;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.NamespaceLimits;

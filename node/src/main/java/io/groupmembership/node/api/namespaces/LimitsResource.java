@@ -3,11 +3,11 @@ package io.groupmembership.node.api.namespaces;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.NamespaceLimitSetting;
 import io.groupmembership.membership.state.NamespaceUsageReader;
-import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.CollectedBody;
-import io.groupmembership.node.http.RequestId;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.api.state.StateWriter;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.request.RequestId;
 import io.groupmembership.protocol.api.NamespaceLimits;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
 public class LimitsResource {
     private static final Logger LOG = LoggerFactory.getLogger(LimitsResource.class);
 
-    private final Reads reads;
-    private final Writes writes;
+    private final StateReader reads;
+    private final StateWriter writes;
 
-    LimitsResource(Reads reads, Writes writes) {
+    LimitsResource(StateReader reads, StateWriter writes) {
         this.reads = reads;
         this.writes = writes;
     }
@@ -97,7 +97,7 @@ public class LimitsResource {
                 new Command.PutLimits(whole, LimitValidation.settings(CollectedBody.json(http, NamespaceLimits.class)));
         String requestId = RequestId.of(http);
         return writes.propose(http, List.of("limits"), digest -> digest.add(put.toString()), put)
-                .thenAccept(Refusals::accepted)
+                .thenAccept(Refusals::requireAccepted)
                 .thenRun(() -> LOG.info("request {} has set limits: {}", requestId, words(put.settings())))
                 .thenCompose(_ -> reads.readLatest(state -> new NamespaceUsageReader(state).limits()));
     }

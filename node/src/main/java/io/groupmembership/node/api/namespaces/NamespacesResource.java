@@ -2,11 +2,11 @@ package io.groupmembership.node.api.namespaces;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.state.NamespaceUsageReader;
-import io.groupmembership.node.api.state.Reads;
 import io.groupmembership.node.api.state.Refusals;
-import io.groupmembership.node.api.state.Writes;
-import io.groupmembership.node.http.QueryParameters;
-import io.groupmembership.node.http.ResourceNames;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.api.state.StateWriter;
+import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.protocol.api.Namespaces;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.DELETE;
@@ -33,10 +33,10 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "namespaces")
 public class NamespacesResource {
-    private final Reads reads;
-    private final Writes writes;
+    private final StateReader reads;
+    private final StateWriter writes;
 
-    NamespacesResource(Reads reads, Writes writes) {
+    NamespacesResource(StateReader reads, StateWriter writes) {
         this.reads = reads;
         this.writes = writes;
     }
@@ -84,7 +84,7 @@ public class NamespacesResource {
         Command.DeleteNamespace delete =
                 new Command.DeleteNamespace(ResourceNames.namespace(namespace), QueryParameters.isTrue(http, "evict"));
         return writes.propose(http, List.of(namespace), digest -> digest.add(delete.toString()), delete)
-                .thenAccept(Refusals::accepted)
+                .thenAccept(Refusals::requireAccepted)
                 .thenCompose(_ -> reads.readLatest(state -> {
                     NamespaceUsageReader meter = new NamespaceUsageReader(state);
                     return meter.hasData(namespace)

@@ -6,12 +6,12 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.api.groups.EncodedBodies;
-import io.groupmembership.node.api.state.Reads;
-import io.groupmembership.node.http.LargeAnswers;
-import io.groupmembership.node.http.Problems;
-import io.groupmembership.node.http.ResourceNames;
-import io.groupmembership.node.http.StrictJson;
+import io.groupmembership.node.api.groups.JsonBodyEncoder;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.MonitoredMembers;
@@ -47,16 +47,16 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Tag(name = "nodes", description = "The nodes of the cluster, and their Raft group")
 public class NodesResource {
     /** Short, because callers use this request to see whether a node has a majority. */
-    private static final Duration ANSWER_LIMIT = Duration.ofMillis(300);
+    private static final Duration PEER_TIMEOUT = Duration.ofMillis(300);
 
     /** The heap of one {@link Monitored} in its list. */
     private static final int MONITORED_BYTES = 24;
 
-    private final Reads reads;
+    private final StateReader reads;
     private final Replica replica;
-    private final EncodedBodies bodies;
+    private final JsonBodyEncoder bodies;
 
-    NodesResource(Reads reads, Replica replica, EncodedBodies bodies) {
+    NodesResource(StateReader reads, Replica replica, JsonBodyEncoder bodies) {
         this.reads = reads;
         this.replica = replica;
         this.bodies = bodies;
@@ -77,7 +77,7 @@ public class NodesResource {
         return reads.read(http, state -> new Committed(state.nodes(), state.level()))
                 .thenCompose(committed -> {
                     Map<String, CompletableFuture<Optional<FormatSupport>>> answers =
-                            replica.queryFormatSupport(ANSWER_LIMIT);
+                            replica.queryFormatSupport(PEER_TIMEOUT);
                     return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                             .thenApply(_ -> nodes(committed, replica.status(), answers));
                 });
@@ -145,7 +145,7 @@ public class NodesResource {
     @APIResponse(responseCode = "404", ref = "NotFound")
     public CompletionStage<Response> members(@PathParam("nodeId") String nodeId, @Context RoutingContext http) {
         String id = ResourceNames.nodeId(nodeId);
-        return LargeAnswers.of(
+        return LargeResponses.of(
                 http,
                 reads.read(http, state -> monitoredBy(state, id))
                         .thenCompose(monitored -> bodies.unshared(

@@ -144,23 +144,23 @@ public final class FieldLimits {
         }
     }
 
-    private static void name(Schema schema, String pattern, int mostCharacters) {
+    private static void name(Schema schema, String pattern, int maxCharacters) {
         schema.setPattern(pattern);
-        text(schema, mostCharacters);
+        text(schema, maxCharacters);
     }
 
-    private static void text(Schema schema, int mostCharacters) {
+    private static void text(Schema schema, int maxCharacters) {
         schema.setMinLength(1);
-        schema.setMaxLength(mostCharacters);
+        schema.setMaxLength(maxCharacters);
     }
 
-    private static void list(Schema schema, int most) {
-        in(schema.getProperties(), "members").minItems(1).maxItems(most);
+    private static void list(Schema schema, int max) {
+        in(schema.getProperties(), "members").minItems(1).maxItems(max);
     }
 
-    private static void range(Schema schema, long least, long most) {
-        schema.setMinimum(BigDecimal.valueOf(least));
-        schema.setMaximum(BigDecimal.valueOf(most));
+    private static void range(Schema schema, long min, long max) {
+        schema.setMinimum(BigDecimal.valueOf(min));
+        schema.setMaximum(BigDecimal.valueOf(max));
     }
 
     /** Fails the build if a schema with limits is gone. */

@@ -1,7 +1,7 @@
 package io.groupmembership.node.api.state;
 
 import io.groupmembership.membership.CommandRequest.IdempotencyKey;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Limits;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -39,20 +39,20 @@ public final class IdempotencyKeys {
         RequestDigest name = new RequestDigest().add(method).add(key);
         resource.forEach(name::add);
         callerId.ifPresent(id -> name.add("caller").add(id));
-        RequestDigest asked = new RequestDigest();
-        content.accept(asked);
+        RequestDigest fingerprint = new RequestDigest();
+        content.accept(fingerprint);
         ByteBuffer hash = name.hash();
-        return Optional.of(
-                new IdempotencyKey(hash.getLong(), hash.getLong(), asked.hash().getLong()));
+        return Optional.of(new IdempotencyKey(
+                hash.getLong(), hash.getLong(), fingerprint.hash().getLong()));
     }
 
     /** Throws a problem that names the header if it is present and invalid. */
     public static void check(Optional<String> header) {
-        boolean good = header.map(key -> !key.isEmpty()
+        boolean valid = header.map(key -> !key.isEmpty()
                         && key.length() <= Limits.IDEMPOTENCY_KEY_CHARACTERS
                         && key.chars().allMatch(c -> c >= ' ' && c <= '~'))
                 .orElse(true);
-        if (!good) {
+        if (!valid) {
             throw Problems.invalidHeader(
                     HEADER, "must be 1 to " + Limits.IDEMPOTENCY_KEY_CHARACTERS + " printable ASCII characters");
         }

@@ -2,8 +2,8 @@ package io.groupmembership.node.api.state;
 
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refused;
-import io.groupmembership.node.http.ProblemException;
-import io.groupmembership.node.http.Problems;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.NamespaceLimit;
 
 /** Maps refusals by the replicated state to problems. */
@@ -11,7 +11,7 @@ public final class Refusals {
     private Refusals() {}
 
     /** Returns the result, or throws its problem if it is a refusal. */
-    public static Result accepted(Result result) {
+    public static Result requireAccepted(Result result) {
         if (result instanceof Refused refused) {
             throw problem(refused);
         }
@@ -97,8 +97,8 @@ public final class Refusals {
         };
     }
 
-    private static ProblemException cannotLead(String why) {
-        return Problems.conflict("cannot-lead", "the member can't lead now: " + why);
+    private static ProblemException cannotLead(String reason) {
+        return Problems.conflict("cannot-lead", "the member can't lead now: " + reason);
     }
 
     /** Names the limit of a namespace that caused the refusal. */

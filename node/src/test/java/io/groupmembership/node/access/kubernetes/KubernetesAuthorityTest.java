@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
-import io.groupmembership.node.access.Attributes;
 import io.groupmembership.node.access.Authentication;
 import io.groupmembership.node.access.Caller;
-import io.groupmembership.node.access.Pods.Pod;
+import io.groupmembership.node.access.PodSource.PodIdentity;
+import io.groupmembership.node.access.ResourceAttributes;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KubernetesAuthorityTest {
-    private static final Attributes READ = new Attributes("get", "groups", "shop", "orders");
+    private static final ResourceAttributes READ = new ResourceAttributes("get", "groups", "shop", "orders");
 
     @TempDir
     Path directory;
@@ -45,7 +45,7 @@ class KubernetesAuthorityTest {
 
     @Test
     void theTokenOfAPodNamesThePod() {
-        assertThat(caller("x.pod1.x").pod()).contains(new Pod("shop", "pod-1", "uid-1"));
+        assertThat(caller("x.pod1.x").pod()).contains(new PodIdentity("shop", "pod-1", "uid-1"));
         assertThat(caller("x.ci.x").pod()).isEmpty();
     }
 
@@ -78,30 +78,34 @@ class KubernetesAuthorityTest {
 
         assertThat(authority.decide(ci, READ).join()).isInstanceOf(AccessDecision.Allow.class);
         assertThat(authority
-                        .decide(ci, new Attributes("get", "groups", "bank", "a"))
+                        .decide(ci, new ResourceAttributes("get", "groups", "bank", "a"))
                         .join())
                 .isInstanceOf(AccessDecision.Deny.class);
     }
 
     @Test
     void aPodHasTheAddressesThatTheServerReportsOnlyIfItsUidMatches() throws Exception {
-        assertThat(authority.addressesOf(new Pod("shop", "pod-1", "uid-1")).join())
+        assertThat(authority
+                        .addressesOf(new PodIdentity("shop", "pod-1", "uid-1"))
+                        .join())
                 .contains(Set.of(InetAddress.ofLiteral("10.1.2.3"), InetAddress.ofLiteral("fd00::3")));
-        assertThat(authority.addressesOf(new Pod("shop", "pod-1", "uid-1b")).join())
+        assertThat(authority
+                        .addressesOf(new PodIdentity("shop", "pod-1", "uid-1b"))
+                        .join())
                 .isEqualTo(Optional.of(Set.of()));
     }
 
     @Test
     void podsOfANamespaceThatTheSelectorDoesNotMatchMayNotJoin() {
-        assertThat(authority.decideOn("shop").join()).isInstanceOf(AccessDecision.Allow.class);
-        assertThat(authority.decideOn("bank").join())
+        assertThat(authority.decideOnNamespace("shop").join()).isInstanceOf(AccessDecision.Allow.class);
+        assertThat(authority.decideOnNamespace("bank").join())
                 .isInstanceOfSatisfying(
                         AccessDecision.Deny.class,
                         deny -> assertThat(deny.reason()).contains("bank"));
         server.fault = 500;
-        assertThat(authority.decideOn("other").join()).isInstanceOf(AccessDecision.Unknown.class);
+        assertThat(authority.decideOnNamespace("other").join()).isInstanceOf(AccessDecision.Unknown.class);
         assertThat(new KubernetesAuthority(URI.create(server.url()), server.credentials(), Optional.empty(), () -> now)
-                        .decideOn("other")
+                        .decideOnNamespace("other")
                         .join())
                 .isInstanceOf(AccessDecision.Allow.class);
     }

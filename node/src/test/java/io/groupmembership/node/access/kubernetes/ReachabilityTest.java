@@ -9,12 +9,12 @@ class ReachabilityTest {
 
     @Test
     void aCallThatFailsWhileOthersAreAnsweredIsNoOutage() {
-        long slow = server.began();
-        server.heard(201);
-        server.ended(slow);
+        long slow = server.onCallStarted();
+        server.onResponse(201);
+        server.onCallEnded(slow);
         assertThat(server.isUnreachable()).isFalse();
 
-        server.ended(server.began());
+        server.onCallEnded(server.onCallStarted());
         assertThat(server.isUnreachable()).isTrue();
     }
 }

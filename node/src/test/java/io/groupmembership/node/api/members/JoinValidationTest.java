@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.groupmembership.membership.Command.Joiner;
-import io.groupmembership.node.http.ProblemException;
+import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.BatchJoinRequest;

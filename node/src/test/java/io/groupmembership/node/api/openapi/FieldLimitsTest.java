@@ -2,7 +2,7 @@ package io.groupmembership.node.api.openapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.node.http.EntityTags;
+import io.groupmembership.node.http.request.EntityTags;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Names;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.groupmembership.membership.CommandRequest.IdempotencyKey;
-import io.groupmembership.node.http.ProblemException;
+import io.groupmembership.node.http.problem.ProblemException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,29 @@
+package io.groupmembership.node.access;
+
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The right that a request for keys needs in addition to that of its operation, because its answer reveals more. */
+public final class AdditionalRight {
+    private AdditionalRight() {}
+
+    /** @param isTrue whether a query parameter is true */
+    public static Optional<ResourceAttributes> of(
+            Caller caller, Operations.Match match, ResourceAttributes wanted, Predicate<String> isTrue) {
+        if (!wanted.resource().equals("keys")) {
+            return Optional.empty();
+        }
+        if (wanted.verb().equals("list") && (isTrue.test("values") || isTrue.test("watch"))) {
+            return Optional.of(new ResourceAttributes("get", "keys", wanted.namespace(), ""));
+        }
+        // A pod can join any group of its namespace, and then read it. One that was removed must get 409, not 403.
+        if (caller.pod()
+                .filter(pod -> pod.namespace().equals(wanted.namespace()))
+                .isPresent()) {
+            return Optional.empty();
+        }
+        // the answer to a write with a token tells whether that token is valid in the group
+        return Optional.ofNullable(match.parameters().get("group"))
+                .map(group -> new ResourceAttributes("get", "groups", wanted.namespace(), group));
+    }
+}

@@ -1,0 +1,92 @@
+package io.groupmembership.node.access;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache of answers that expire. Concurrent questions that are equal are asked once. Each kind of answer has a limit,
+ * and the oldest are dropped; good answers are kept apart from the others and from pending questions, so that a flood
+ * of invalid questions can't evict them.
+ */
+public final class ExpiringCache<K, V> {
+    private static final class Entry<V> {
+        private final CompletableFuture<V> answer;
+        private long expiryNanos;
+
+        Entry(CompletableFuture<V> answer) {
+            this.answer = answer;
+        }
+    }
+
+    private final Map<K, Entry<V>> positive;
+    private final Map<K, Entry<V>> others;
+    private final Function<V, Boolean> isPositive;
+    private final Function<V, Duration> timeToLive;
+    private final LongSupplier clock;
+
+    /**
+     * @param maxEntries the limit for each kind of answer
+     * @param clock nanoseconds
+     */
+    public ExpiringCache(
+            int maxEntries, Function<V, Boolean> isPositive, Function<V, Duration> timeToLive, LongSupplier clock) {
+        this.positive = bounded(maxEntries);
+        this.others = bounded(maxEntries);
+        this.isPositive = isPositive;
+        this.timeToLive = timeToLive;
+        this.clock = clock;
+    }
+
+    private static <A, B> Map<A, B> bounded(int maxEntries) {
+        return new LinkedHashMap<>() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<A, B> eldest) {
+                return size() > maxEntries;
+            }
+        };
+    }
+
+    /** @param loader returns a future that never fails */
+    public CompletableFuture<V> get(K key, Supplier<CompletableFuture<V>> loader) {
+        CompletableFuture<V> result = new CompletableFuture<>();
+        Entry<V> pending = new Entry<>(result);
+        synchronized (this) {
+            @Nullable Entry<V> known = positive.get(key);
+            if (known == null) {
+                known = others.get(key);
+            }
+            if (known != null && (!known.answer.isDone() || clock.getAsLong() - known.expiryNanos < 0)) {
+                return known.answer;
+            }
+            positive.remove(key);
+            others.remove(key);
+            others.put(key, pending);
+        }
+        // ask outside the lock: the future may complete at once
+        var _ = loader.get().thenAccept(answer -> {
+            store(key, pending, answer);
+            result.complete(answer);
+        });
+        return result;
+    }
+
+    private synchronized void store(K key, Entry<V> entry, V answer) {
+        entry.expiryNanos = clock.getAsLong() + timeToLive.apply(answer).toNanos();
+        if (isPositive.apply(answer)) {
+            others.remove(key, entry);
+            positive.put(key, entry);
+        }
+    }
+
+    synchronized int size() {
+        return positive.size() + others.size();
+    }
+}

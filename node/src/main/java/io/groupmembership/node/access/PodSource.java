@@ -1,0 +1,40 @@
+package io.groupmembership.node.access;
+
+import io.groupmembership.membership.pod.ObservedPod;
+import java.util.concurrent.CompletableFuture;
+
+/** Looks pods up, without a cache. Lookups don't block; a future completes within a few seconds and never fails. */
+public interface PodSource {
+    /** For nodes without an API server. */
+    PodSource NONE = new PodSource() {
+        @Override
+        public CompletableFuture<PodLookup> lookUp(String namespace, String name) {
+            return CompletableFuture.completedFuture(new PodLookup.NotAllowed());
+        }
+
+        @Override
+        public void refresh() {}
+    };
+
+    /** The result of a lookup. */
+    sealed interface PodLookup {
+        record Found(ObservedPod pod) implements PodLookup {}
+
+        /** There is no such pod. */
+        record NotFound() implements PodLookup {}
+
+        /** This node may not read it, and won't be allowed to soon. */
+        record NotAllowed() implements PodLookup {}
+
+        /** The API server did not answer. */
+        record Unavailable(String reason) implements PodLookup {}
+    }
+
+    CompletableFuture<PodLookup> lookUp(String namespace, String name);
+
+    /** Reloads the credentials; blocks. */
+    void refresh();
+
+    /** The pod that a token was issued to. A later pod of the same name has another uid. */
+    public record PodIdentity(String namespace, String name, String uid) {}
+}

@@ -1,0 +1,210 @@
+package io.groupmembership.node.access.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.groupmembership.node.access.PolicyReader.PolicyException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the API server, without blocking. At most {@value #MAX_IN_FLIGHT} calls are in progress, each for
+ * {@value #TIMEOUT_MILLIS} ms at most; further calls fail at once. A call that times out makes the next one
+ * open a new connection.
+ */
+final class ApiServerClient {
+    static final int MAX_IN_FLIGHT = 64;
+    static final String UNREACHABLE = "the Kubernetes API server can't be reached";
+    private static final Logger LOG = LoggerFactory.getLogger(ApiServerClient.class);
+    private static final long TIMEOUT_MILLIS = 3_000;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /**
+     * A status and JSON; or status 0, and the reason why there is no answer.
+     *
+     * @param date when the server answered, by its own clock
+     */
+    record Response(int status, JsonNode json, Optional<Instant> date, String problem) {
+        static Response none(String problem) {
+            return new Response(0, JSON.missingNode(), Optional.empty(), problem);
+        }
+    }
+
+    private record Connection(ServiceAccountFiles files, HttpClient client) {}
+
+    private final URI base;
+    private final Path credentials;
+    private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
+    private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
+    private final Reachability reachability = new Reachability();
+    private volatile Connection connection;
+    private String problem = "";
+
+    /** @throws PolicyException if the credentials can't be read */
+    ApiServerClient(URI base, Path credentials) {
+        this.base = base;
+        this.credentials = credentials;
+        try {
+            ServiceAccountFiles files = ServiceAccountFiles.read(credentials);
+            connection = new Connection(files, client(files.sslContext()));
+        } catch (IOException e) {
+            throw new PolicyException("gm.kubernetes-credentials " + credentials + " can't be used: " + e);
+        }
+    }
+
+    private static HttpClient client(SSLContext trust) {
+        return HttpClient.newBuilder()
+                .sslContext(trust)
+                .connectTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .build();
+    }
+
+    /** Reloads the credentials. Unreadable files change nothing. */
+    synchronized void refresh() {
+        try {
+            ServiceAccountFiles now = ServiceAccountFiles.read(credentials);
+            Connection before = connection;
+            if (!now.equals(before.files)) {
+                boolean sameTrust = now.ca().equals(before.files.ca());
+                // the old client closes after its last call
+                connection = new Connection(now, sameTrust ? before.client : client(now.sslContext()));
+            }
+            problem = "";
+        } catch (IOException e) {
+            String now = e.toString();
+            if (!now.equals(problem)) {
+                LOG.warn(
+                        "gm.kubernetes-credentials {} can't be reloaded, and the previous ones stay in use: {}",
+                        credentials,
+                        now);
+                problem = now;
+            }
+        }
+    }
+
+    CompletableFuture<Response> get(String path) {
+        return send(path, Optional.empty());
+    }
+
+    CompletableFuture<Response> post(String path, JsonNode body) {
+        return send(path, Optional.of(body));
+    }
+
+    boolean isUnreachable() {
+        return reachability.isUnreachable();
+    }
+
+    /** Whether only the last quarter of the places is free. */
+    boolean isBusy() {
+        return permits.availablePermits() <= MAX_IN_FLIGHT / 4;
+    }
+
+    long calls() {
+        return calls.get();
+    }
+
+    /** The number of calls that failed or were not made. */
+    long failures() {
+        return failures.get();
+    }
+
+    private CompletableFuture<Response> send(String path, Optional<JsonNode> body) {
+        if (!permits.tryAcquire()) {
+            failures.incrementAndGet();
+            return CompletableFuture.completedFuture(Response.none(
+                    isUnreachable() ? UNREACHABLE : "too many calls to the Kubernetes API server are in progress"));
+        }
+        Connection now = connection;
+        long mark = reachability.onCallStarted();
+        CompletableFuture<HttpResponse<byte[]>> call;
+        try {
+            calls.incrementAndGet();
+            HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path))
+                    .timeout(Duration.ofMillis(TIMEOUT_MILLIS))
+                    .header("Authorization", "Bearer " + now.files.token())
+                    .header("Accept", "application/json");
+            body.ifPresent(json -> request.header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString(json.toString())));
+            call = now.client.sendAsync(request.build(), head -> {
+                // before the body, because one that is too large is no outage
+                reachability.onResponse(head.statusCode());
+                return BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES)
+                        .apply(head);
+            });
+        } catch (RuntimeException e) {
+            call = CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<HttpResponse<byte[]>> sent = call;
+        // the request's own timeout covers only the headers of the answer
+        return sent.copy()
+                .orTimeout(TIMEOUT_MILLIS + 500, TimeUnit.MILLISECONDS)
+                .handle((response, failure) -> {
+                    permits.release();
+                    reachability.onCallEnded(mark);
+                    if (failure != null) {
+                        sent.cancel(true);
+                        if (failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException) {
+                            replace(now.client);
+                        }
+                        return failed(failure);
+                    }
+                    return answer(response);
+                });
+    }
+
+    /**
+     * The JDK's client sends all calls over one HTTP/2 connection, and never checks it. If it dies without a reset, the
+     * client keeps it until TCP gives up, after a quarter of an hour. The old client closes after its last call.
+     */
+    private synchronized void replace(HttpClient silent) {
+        if (silent.equals(connection.client)) {
+            connection = new Connection(connection.files, client(silent.sslContext()));
+        }
+    }
+
+    private Response failed(Throwable failure) {
+        failures.incrementAndGet();
+        LOG.debug("a call to the API server failed", failure);
+        return Response.none(UNREACHABLE);
+    }
+
+    private Response answer(HttpResponse<byte[]> response) {
+        try {
+            JsonNode json = JSON.readTree(response.body());
+            return new Response(response.statusCode(), json == null ? JSON.missingNode() : json, date(response), "");
+        } catch (IOException e) {
+            return failed(e);
+        }
+    }
+
+    private static Optional<Instant> date(HttpResponse<?> response) {
+        try {
+            return response.headers()
+                    .firstValue("Date")
+                    .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+}

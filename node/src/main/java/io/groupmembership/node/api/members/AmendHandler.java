@@ -1,0 +1,140 @@
+package io.groupmembership.node.api.members;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.Command.Amendment;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.Result;
+import io.groupmembership.node.access.OutageRights;
+import io.groupmembership.node.api.state.Refusals;
+import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.api.state.StateWriter;
+import io.groupmembership.node.http.auth.HeartbeatKeyAccess;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.IncarnationParameters;
+import io.groupmembership.node.plans.SuccessionRunner;
+import io.groupmembership.protocol.api.AmendRequest;
+import io.groupmembership.protocol.api.AmendResponse;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Carries out requests to change a member in place. */
+@ApplicationScoped
+class AmendHandler {
+    private final StateReader reads;
+    private final StateWriter writes;
+    private final HandoverHandler handovers;
+    private final LegacyHandoverHandler oldAgents;
+    private final HeartbeatKeyAccess outage;
+    private final SuccessionRunner successors;
+
+    AmendHandler(
+            StateReader reads,
+            StateWriter writes,
+            HandoverHandler handovers,
+            LegacyHandoverHandler oldAgents,
+            HeartbeatKeyAccess outage,
+            SuccessionRunner successors) {
+        this.successors = successors;
+        this.outage = outage;
+        this.reads = reads;
+        this.writes = writes;
+        this.handovers = handovers;
+        this.oldAgents = oldAgents;
+    }
+
+    /** Throws a problem, or fails with one. */
+    CompletableFuture<AmendResponse> amend(RoutingContext http, GroupKey group, String memberId) {
+        OptionalLong incarnation = IncarnationParameters.parse(http, "incarnation");
+        AmendRequest request = CollectedBody.json(http, AmendRequest.class);
+        outage.checkBody(http, OutageRights.onlyGivesUp(request));
+        Long failedToken = request.failedToken();
+        if (failedToken != null) {
+            return recordFailure(
+                    group,
+                    memberId,
+                    incarnation,
+                    metadata -> AmendValidation.markedAsFailed(request, failedToken, metadata));
+        }
+        List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
+        Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
+        // without the token: an agent repeats its request without one, under the same key, if a node is too old for it
+        Optional<CommandRequest.IdempotencyKey> key = StateWriter.key(
+                http,
+                List.of(group.namespace(), group.name(), "members", memberId),
+                digest -> digest.add(incarnation.orElse(0)).add(amendments.toString()));
+        CompletableFuture<Result> result;
+        Long token = request.token();
+        if (token != null) {
+            // the weaker form needs one idempotency key for all repetitions, but a member's differs from its pod's
+            boolean isByHeartbeatKey = HeartbeatKeyAccess.isByHeartbeatKey(http);
+            result = successors
+                    .beforeHandover(group, incarnation.orElse(0), isByHeartbeatKey)
+                    .thenCompose(_ -> isByHeartbeatKey
+                            ? handovers.proposeWithToken(amend, token, key)
+                            : handovers.giveUp(amend, token, key));
+        } else if (key.isEmpty() && isFromOldAgent(http, amend)) {
+            result = oldAgents.giveUp(amend);
+        } else {
+            result = propose(key, amend);
+        }
+        return result.thenApply(done -> response(amend, done));
+    }
+
+    /** Reads the latest metadata first, because the amendment replaces all of it. */
+    private CompletableFuture<AmendResponse> recordFailure(
+            GroupKey group, String memberId, OptionalLong incarnation, Function<Map<String, String>, Amendment> mark) {
+        if (incarnation.isEmpty()) {
+            throw Problems.invalidParameter("incarnation", "is required with failedToken");
+        }
+        return reads.readLatest(state -> state.member(group, memberId)).thenCompose(member -> {
+            Amendment marked =
+                    mark.apply(member.map(one -> one.spec().metadata()).orElse(Map.of()));
+            Command.Amend amend = new Command.Amend(group, memberId, incarnation, List.of(marked));
+            return propose(Optional.empty(), amend).thenApply(done -> response(amend, done));
+        });
+    }
+
+    /** The change of a kept member asks for the level at which it outlasts a crash, but works without it too. */
+    private CompletableFuture<Result> propose(Optional<CommandRequest.IdempotencyKey> key, Command.Amend amend) {
+        CommandRequest plain = new CommandRequest(key, amend);
+        if (writes.level().includes(FormatLevel.LEVEL_4) || !writes.isKept(amend.group(), amend.memberId())) {
+            return writes.propose(plain);
+        }
+        List<Amendment> lasting = new ArrayList<>(amend.amendments());
+        lasting.add(new Amendment.SurvivesRejoin());
+        return writes.propose(new CommandRequest(
+                        key, new Command.Amend(amend.group(), amend.memberId(), amend.incarnation(), lasting)))
+                .exceptionallyCompose(StateWriter.ifLevelIsTooLow(() -> writes.propose(plain)));
+    }
+
+    /** Agents that name no token send exactly this, and no User-Agent, unlike most other programs. */
+    private static boolean isFromOldAgent(RoutingContext http, Command.Amend amend) {
+        return amend.amendments().equals(List.of(HandoverHandler.WITHOUT_TOKEN))
+                && amend.incarnation().isPresent()
+                && !http.request().headers().contains(HttpHeaders.USER_AGENT);
+    }
+
+    private static AmendResponse response(Command.Amend amend, Result result) {
+        Result.Amended amended = (Result.Amended) Refusals.requireAccepted(result);
+        return new AmendResponse(
+                amend.group().namespace(),
+                amend.group().name(),
+                amend.memberId(),
+                amended.incarnation(),
+                amended.view(),
+                amended.leading().drained(),
+                !amended.leading().unready(),
+                amended.leading().order());
+    }
+}

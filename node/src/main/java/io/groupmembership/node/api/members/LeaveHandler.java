@@ -1,0 +1,158 @@
+package io.groupmembership.node.api.members;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LeaseReleaseRule;
+import io.groupmembership.membership.Result;
+import io.groupmembership.membership.Result.Refusal;
+import io.groupmembership.membership.state.KeptMembers;
+import io.groupmembership.node.api.state.Refusals;
+import io.groupmembership.node.api.state.StateWriter;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.IncarnationParameters;
+import io.groupmembership.node.http.request.InstanceIds;
+import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.plans.SuccessionRunner;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.protocol.api.LeaveResponse;
+import io.groupmembership.protocol.api.PendingResponse;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Carries out requests to end a membership. */
+@ApplicationScoped
+class LeaveHandler {
+    /** A hundred years. */
+    private static final long MAX_RAN_MILLIS = 3_155_760_000_000L;
+
+    private final StateWriter writes;
+    private final LeaveDecider decider;
+    private final Replica replica;
+    private final EvidenceRemovals removals;
+    private final SuccessionRunner successors;
+
+    LeaveHandler(
+            StateWriter writes,
+            LeaveDecider decider,
+            Replica replica,
+            EvidenceRemovals removals,
+            SuccessionRunner successors) {
+        this.successors = successors;
+        this.removals = removals;
+        this.writes = writes;
+        this.decider = decider;
+        this.replica = replica;
+    }
+
+    /** Throws a problem, or fails with one. */
+    CompletableFuture<Response> leave(RoutingContext http, GroupKey group, String memberId) {
+        OptionalLong incarnation = IncarnationParameters.parse(http, "incarnation");
+        OptionalLong revoke = IncarnationParameters.parse(http, "revoke");
+        Optional<UUID> instance = InstanceIds.parameter(http);
+        if (incarnation.isPresent() && instance.isPresent()) {
+            throw Problems.invalidParameter("instance", "can't be combined with incarnation");
+        }
+        if (revoke.isPresent() && (incarnation.isPresent() || instance.isPresent())) {
+            throw Problems.invalidParameter("revoke", "can't be combined with incarnation or instance");
+        }
+        Evidence evidence = evidence(http, incarnation);
+        OptionalLong fenced = IncarnationParameters.parse(http, "fenced");
+        if (fenced.isPresent()) {
+            UUID ended = instance.orElseThrow(() -> Problems.invalidParameter("instance", "is required with fenced"));
+            return removals.remove(
+                            http,
+                            group,
+                            state ->
+                                    LeaseReleaseRule.removal(
+                                                    group, state.member(group, memberId), ended, fenced.getAsLong())
+                                            .stream()
+                                            .toList())
+                    .thenApply(_ -> Response.noContent().build());
+        }
+        Function<Command, CompletableFuture<Result>> propose = command -> writes.propose(
+                http,
+                List.of(group.namespace(), group.name(), "members", memberId),
+                digest -> {
+                    digest.add(incarnation.orElse(0))
+                            .add(instance.map(UUID::toString).orElse(null));
+                    revoke.ifPresent(digest::add);
+                },
+                command);
+        CompletableFuture<Result> result;
+        if (incarnation.isPresent()) {
+            result = decider.decideLeave(http, group, memberId, incarnation.getAsLong(), evidence)
+                    .thenCompose(command -> successors
+                            .beforeHandover(group, incarnation.getAsLong(), false)
+                            .thenCompose(_ -> propose.apply(command)));
+        } else if (revoke.isPresent()) {
+            result = QueryParameters.isTrue(http, "running")
+                    ? propose.apply(new Command.Revoke(group, memberId, revoke))
+                    : decider.decideRevoke(http, group, memberId, revoke.getAsLong())
+                            .thenCompose(propose);
+        } else {
+            Command command = instance.<Command>map(one -> new Command.Withdraw(group, memberId, one))
+                    .orElseGet(() -> new Command.Leave(group, memberId, OptionalLong.empty()));
+            result = propose.apply(command).thenCompose(left -> forget(group, memberId, left));
+        }
+        return result.thenApply(done -> response(group, memberId, done));
+    }
+
+    /** How the member's command ended. That is only for people, so it never raises the format level. */
+    private Evidence evidence(RoutingContext http, OptionalLong incarnation) {
+        if (!QueryParameters.has(http, "exitCode") && !QueryParameters.has(http, "ranMillis")) {
+            return Evidence.NONE;
+        }
+        CommandResult command = new CommandResult(
+                (int) number(http, "exitCode", Integer.MIN_VALUE, Integer.MAX_VALUE),
+                number(http, "ranMillis", 0, MAX_RAN_MILLIS));
+        if (incarnation.isEmpty()) {
+            throw Problems.invalidParameter("incarnation", "is required with exitCode");
+        }
+        return writes.level().includes(FormatLevel.LEVEL_8) ? Evidence.of(command) : Evidence.NONE;
+    }
+
+    private static long number(RoutingContext http, String name, long min, long max) {
+        return QueryParameters.single(http, name)
+                .filter(text -> text.matches("-?[0-9]{1,18}"))
+                .map(Long::parseLong)
+                .filter(number -> number >= min && number <= max)
+                .orElseThrow(() -> Problems.invalidParameter(name, "must be an integer from " + min + " to " + max));
+    }
+
+    private static Response response(GroupKey group, String memberId, Result result) {
+        return switch (result) {
+            case Result.Done _ -> Response.noContent().build();
+            case Result.Revoked(long incarnation) ->
+                Response.status(202)
+                        .entity(new PendingResponse(group.namespace(), group.name(), memberId, incarnation))
+                        .build();
+            case Result.Left(long incarnation, long view) ->
+                Response.ok(new LeaveResponse(group.namespace(), group.name(), memberId, incarnation, view))
+                        .build();
+            case Result.Refused refused -> throw Refusals.problem(refused);
+            default -> throw new IllegalStateException("unexpected result of a leave: " + result);
+        };
+    }
+
+    /** Makes sure that a removed member that leaves does not rejoin. From format level 4 on, the leave has done that. */
+    private CompletableFuture<Result> forget(GroupKey group, String memberId, Result left) {
+        if (!(left instanceof Result.Refused refused) || refused.reason() != Refusal.NOT_A_MEMBER) {
+            return CompletableFuture.completedFuture(left);
+        }
+        return replica.barrier()
+                .thenCompose(_ -> !writes.level().includes(FormatLevel.LEVEL_4) && writes.isKept(group, memberId)
+                        ? replica.submit(new CommandRequest(Optional.empty(), KeptMembers.forget(group, memberId)))
+                        : CompletableFuture.completedFuture(left));
+    }
+}

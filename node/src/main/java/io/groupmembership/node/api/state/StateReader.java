@@ -1,0 +1,72 @@
+package io.groupmembership.node.api.state;
+
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.raft.replica.Replica;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+
+/**
+ * Reads the state after a barrier, so that it includes everything that was acknowledged before; or without one, if the
+ * request asks for a stale read.
+ */
+@ApplicationScoped
+public class StateReader {
+    /** Runs reads. They may wait for an entry to be applied, which an event loop must not. */
+    private final Executor readers = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("gm-read-", 0).factory());
+
+    private final Replica replica;
+
+    public StateReader(Replica replica) {
+        this.replica = replica;
+    }
+
+    /**
+     * @param http has the query parameter {@code consistency}, see {@link #isStale}
+     */
+    public <T> CompletableFuture<T> read(RoutingContext http, Function<MembershipState, T> reader) {
+        return isStale(http)
+                ? readLocal(reader)
+                : replica.barrier().thenApplyAsync(reached -> replica.read(reader), readers);
+    }
+
+    /**
+     * Like {@link #read}, for a single item, which takes less time than handing over to another thread. Dependent
+     * futures may run on a thread of Ratis, and must be as quick.
+     */
+    public <T> CompletableFuture<T> lookUp(RoutingContext http, Function<MembershipState, T> reader) {
+        return isStale(http) ? lookUpLocal(reader) : replica.barrier().thenCompose(_ -> lookUpLocal(reader));
+    }
+
+    private <T> CompletableFuture<T> lookUpLocal(Function<MembershipState, T> reader) {
+        return replica.tryRead(reader).map(CompletableFuture::completedFuture).orElseGet(() -> readLocal(reader));
+    }
+
+    /** Reads this node's state, with or without a majority. */
+    public <T> CompletableFuture<T> readLocal(Function<MembershipState, T> reader) {
+        return CompletableFuture.supplyAsync(() -> replica.read(reader), readers);
+    }
+
+    /** Reads after a barrier, whatever the request asks for. */
+    public <T> CompletableFuture<T> readLatest(Function<MembershipState, T> reader) {
+        return replica.barrier().thenApplyAsync(_ -> replica.read(reader), readers);
+    }
+
+    /**
+     * Whether the request has {@code consistency=stale}. Throws a problem that names the parameter for any other value.
+     */
+    public static boolean isStale(RoutingContext http) {
+        Optional<String> consistency = QueryParameters.single(http, "consistency");
+        if (consistency.isPresent() && !consistency.get().equals("stale")) {
+            throw Problems.invalidParameter("consistency", "must be stale; leave it out for a linearizable read");
+        }
+        return consistency.isPresent();
+    }
+}

@@ -1,0 +1,134 @@
+package io.groupmembership.node.http.auth;
+
+import io.groupmembership.node.NodeSettings;
+import io.groupmembership.node.access.AccessAuthority;
+import io.groupmembership.node.access.AccessControl;
+import io.groupmembership.node.access.PodSource;
+import io.groupmembership.node.access.PolicyFileAuthority;
+import io.groupmembership.node.access.PolicyReader.PolicyException;
+import io.groupmembership.node.access.RateLimiter;
+import io.groupmembership.node.access.TrustedProxies;
+import io.groupmembership.node.access.kubernetes.KubernetesAuthority;
+import io.groupmembership.node.access.kubernetes.KubernetesPodSource;
+import io.groupmembership.node.monitor.ProbeNetworks;
+import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quarkus.runtime.Startup;
+import io.quarkus.runtime.StartupEvent;
+import io.vertx.core.Vertx;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.net.URI;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates the configured access control, and reloads its files while the node runs. */
+@ApplicationScoped
+public class AccessProducers {
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
+
+    @Produces
+    @Singleton
+    AccessControl control(NodeSettings settings, MeterRegistry metrics) {
+        Optional<AccessAuthority> authority = switch (settings.access()) {
+            case "open" -> Optional.empty();
+            case "policy" ->
+                Optional.of(new PolicyFileAuthority(
+                        settings.policyFile()
+                                .orElseThrow(() -> new PolicyException("gm.access=policy requires gm.policy-file")),
+                        settings.dataDir().resolve(VolumeIdentity.POLICY_FILE_NAME)));
+            case "kubernetes" -> Optional.of(kubernetes(settings, metrics));
+            default ->
+                throw new PolicyException(
+                        "gm.access must be open, policy or kubernetes, not '" + settings.access() + "'");
+        };
+        if (authority.isEmpty()) {
+            return AccessControl.open();
+        }
+        return new AccessControl(
+                authority,
+                new RateLimiter(positive("gm.address-rate", settings.addressRate()), System::nanoTime),
+                new RateLimiter(positive("gm.caller-rate", settings.callerRate()), System::nanoTime));
+    }
+
+    /** Created at the start, so that an invalid setting stops the node. */
+    @Produces
+    @Singleton
+    @Startup
+    TrustedProxies proxies(NodeSettings settings) {
+        return TrustedProxies.of(settings.trustedProxies().orElse(List.of()));
+    }
+
+    @Produces
+    @Singleton
+    ProbeNetworks networks(NodeSettings settings) {
+        try {
+            return settings.probeNetworks()
+                    .map(ProbeNetworks::of)
+                    .orElse(settings.access().equals("open") ? ProbeNetworks.ANY : ProbeNetworks.LOOPBACK);
+        } catch (IllegalArgumentException e) {
+            throw new PolicyException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static KubernetesAuthority kubernetes(NodeSettings settings, MeterRegistry metrics) {
+        KubernetesAuthority kubernetes = new KubernetesAuthority(
+                url(settings.kubernetesUrl()),
+                settings.kubernetesCredentials(),
+                settings.allowedNamespaces(),
+                System::nanoTime);
+        FunctionCounter.builder("gm.access.questions", kubernetes, KubernetesAuthority::calls)
+                .description("Calls of the Kubernetes API server")
+                .register(metrics);
+        FunctionCounter.builder("gm.access.questions.failed", kubernetes, KubernetesAuthority::failures)
+                .description("Calls of the Kubernetes API server that failed or were not made")
+                .register(metrics);
+        return kubernetes;
+    }
+
+    /** Nodes look up members' pods even if access is open, provided that they have a service account. */
+    @Produces
+    @Singleton
+    PodSource pods(NodeSettings settings) {
+        boolean needed = settings.access().equals("kubernetes");
+        if (!needed && !Files.isReadable(settings.kubernetesCredentials().resolve("token"))) {
+            return PodSource.NONE;
+        }
+        return new KubernetesPodSource(
+                url(settings.kubernetesUrl()), settings.kubernetesCredentials(), needed, System::nanoTime);
+    }
+
+    private static URI url(String text) {
+        try {
+            URI url = URI.create(text);
+            if ("https".equals(url.getScheme()) && url.getHost() != null) {
+                return url;
+            }
+        } catch (IllegalArgumentException e) {
+            // reported below
+        }
+        throw new PolicyException("gm.kubernetes-url must be https://host:port, not '" + text + "'");
+    }
+
+    private static int positive(String name, int value) {
+        if (value < 1) {
+            throw new PolicyException(name + " must be 1 or more, not " + value);
+        }
+        return value;
+    }
+
+    void onStart(@Observes StartupEvent start, Vertx vertx, AccessControl control, PodSource pods) {
+        long _ = vertx.setPeriodic(
+                REFRESH_INTERVAL.toMillis(),
+                _ -> vertx.executeBlocking(() -> {
+                    control.authority().ifPresent(AccessAuthority::refresh);
+                    pods.refresh();
+                    return true;
+                }));
+    }
+}

@@ -1,0 +1,109 @@
+package io.groupmembership.node.http.auth;
+
+import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.access.Caller;
+import io.groupmembership.node.access.Operations;
+import io.groupmembership.node.access.OutageRights;
+import io.groupmembership.node.access.ResourceAttributes;
+import io.groupmembership.node.http.body.CollectedBody;
+import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.monitor.MemberKeyProvider;
+import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.heartbeat.RequestProof;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Carries out the {@link OutageRights}. The guard admits a request by its head. A resource that changes a member then
+ * calls {@link #checkBody}, because only the body shows whether the member gives something up.
+ */
+@ApplicationScoped
+public class HeartbeatKeyAccess {
+    private static final String REASON = "the member's heartbeat key, while the Kubernetes API server can't be reached";
+
+    private static final String RESTRICTION =
+            "the Kubernetes API server can't be reached: until it is back, a member can only"
+                    + " read its group, and give up its lead and shards";
+
+    private final MemberKeyProvider keys;
+    private final Replica replica;
+    private final AccessAudit audit;
+
+    HeartbeatKeyAccess(MemberKeyProvider keys, Replica replica, AccessAudit audit) {
+        this.keys = keys;
+        this.replica = replica;
+        this.audit = audit;
+    }
+
+    /** The present member that has proved this request, if the rule allows it. It waits for the state's lock. */
+    Optional<Caller> member(RoutingContext http, Operations.Match match, ResourceAttributes wanted) {
+        String name = match.parameters().getOrDefault("group", "");
+        GroupKey group = new GroupKey(wanted.namespace(), name);
+        return authenticProof(http, group)
+                .filter(proof -> OutageRights.allows(
+                        match, wanted, http.queryParams().getAll("incarnation"), proof.memberId(), proof.incarnation()))
+                // no barrier: a change names the incarnation, and the state compares that again
+                .filter(proof -> replica.read(state -> isPresent(state, group, proof)))
+                .map(proof -> new Caller(
+                        Caller.CredentialType.HEARTBEAT_KEY,
+                        "member:" + wanted.namespace() + "/" + name + "/" + proof.memberId() + "#"
+                                + proof.incarnation(),
+                        "",
+                        Set.of(),
+                        Optional.empty()));
+    }
+
+    /** Whether a present member has proved this request. It does not wait: while the state is locked, former ones count. */
+    boolean isFromMember(RoutingContext http, Operations.Match match, ResourceAttributes wanted) {
+        GroupKey group = new GroupKey(wanted.namespace(), match.parameters().getOrDefault("group", ""));
+        return authenticProof(http, group)
+                .filter(proof ->
+                        replica.tryRead(state -> isPresent(state, group, proof)).orElse(true))
+                .isPresent();
+    }
+
+    private Optional<RequestProof> authenticProof(RoutingContext http, GroupKey group) {
+        HttpServerRequest request = http.request();
+        return proof(http)
+                .filter(proof -> keys.of(group.namespace(), group.name(), proof)
+                        .filter(key -> proof.isAuthentic(key, request.method().name(), request.uri()))
+                        .isPresent());
+    }
+
+    private static boolean isPresent(MembershipState state, GroupKey group, RequestProof proof) {
+        return state.member(group, proof.memberId())
+                .filter(member -> member.incarnation() == proof.incarnation())
+                .isPresent();
+    }
+
+    private static Optional<RequestProof> proof(RoutingContext http) {
+        return Optional.ofNullable(http.request().getHeader(RequestProof.HEADER))
+                .flatMap(RequestProof::parse);
+    }
+
+    /** Whether nothing but a heartbeat key has admitted this request. */
+    public static boolean isByHeartbeatKey(RoutingContext http) {
+        return AccessGrant.of(http).filter(AccessGrant::isByHeartbeatKey).isPresent();
+    }
+
+    /** Throws a problem if a request by key does more than give up, or does not have the body that was proved. */
+    public void checkBody(RoutingContext http, boolean onlyGivesUp) {
+        if (!isByHeartbeatKey(http)) {
+            return;
+        }
+        AccessGrant grant = AccessGrant.of(http).orElseThrow();
+        boolean proved = proof(http).orElseThrow().covers(CollectedBody.bytes(http));
+        if (!proved || !onlyGivesUp) {
+            String reason = proved
+                    ? RESTRICTION
+                    : "the Kubernetes API server can't be reached, and the proof is for another body";
+            audit.logDenied(http, grant.caller(), grant.wanted(), "unavailable", reason);
+            throw Problems.unavailable(reason);
+        }
+        audit.logAllowed(http, grant.caller(), grant.wanted(), REASON);
+    }
+}

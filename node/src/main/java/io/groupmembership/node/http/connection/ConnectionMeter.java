@@ -1,0 +1,162 @@
+package io.groupmembership.node.http.connection;
+
+import io.groupmembership.node.http.memory.SlowClients;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.net.impl.VertxHandler;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Estimates the heap that one connection needs, and takes it from the budget of its port. Vert.x limits each head, but
+ * neither their sum nor the number of pipelined requests. A connection that finds no room is closed.
+ */
+public final class ConnectionMeter extends ChannelDuplexHandler {
+    /** Measured with a stream, which has all the objects of a request in progress. */
+    private static final int PLAIN_BYTES = 8 * 1024;
+
+    private static final int TLS_BYTES = 13 * 1024;
+
+    private static final int HEADER_BYTES = 96;
+
+    /** A head that is still arriving can't be inspected, and may consist of the shortest headers. */
+    private static final int BYTES_PER_ARRIVING_BYTE = HEADER_BYTES / 4;
+
+    /** Vert.x reads about this much of the body of a request that waits for an earlier one. */
+    private static final int PIPELINED_BYTES = 64 * 1024;
+
+    private static final int MAX_UNANSWERED = 32;
+
+    private final Channel channel;
+    private final ConnectionLimiter.PortBudget port;
+    private final boolean encrypted;
+
+    /** The decoder's buffer keeps its size, so the largest head counts. */
+    private long headBytes;
+
+    private long arrivingBytes;
+    private volatile int unanswered;
+    private volatile long quietSinceNanos = System.nanoTime();
+    private long chargedBytes;
+
+    ConnectionMeter(Channel channel, ConnectionLimiter.PortBudget port, boolean encrypted) {
+        this.channel = channel;
+        this.port = port;
+        this.encrypted = encrypted;
+    }
+
+    static long baseBytes(boolean encrypted) {
+        return encrypted ? TLS_BYTES : PLAIN_BYTES;
+    }
+
+    static long headBytes(String uri, Iterable<Map.Entry<String, String>> headers) {
+        long bytes = 2L * uri.length();
+        for (Map.Entry<String, String> header : headers) {
+            bytes += HEADER_BYTES
+                    + 2L * (header.getKey().length() + header.getValue().length());
+        }
+        return bytes;
+    }
+
+    /** Closes a connection without waiting for unsent bytes, as Vert.x and TLS would. From any thread. */
+    public static void abort(Channel channel) {
+        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+    }
+
+    /** Call on the connection's loop, once Vert.x has added TLS. */
+    void install(SlowClients slowClients) {
+        ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+        for (var handler : List.of(new OutboundQueue(channel, slowClients, encrypted), new InboundByteCounter())) {
+            if (tls == null) {
+                channel.pipeline().addFirst(handler);
+            } else {
+                channel.pipeline().addAfter(tls.name(), null, handler);
+            }
+        }
+    }
+
+    /** Sees the bytes before the decoder does. */
+    private final class InboundByteCounter extends ChannelInboundHandlerAdapter {
+        private boolean begun;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (!begun) {
+                // with TLS, Vert.x adds its handlers only after the handshake
+                begun = true;
+                channel.pipeline()
+                        .addBefore(
+                                channel.pipeline().context(VertxHandler.class).name(), null, ConnectionMeter.this);
+            }
+            arrivingBytes += (long) ((ByteBuf) message).readableBytes() * BYTES_PER_ARRIVING_BYTE;
+            context.fireChannelRead(message);
+            charge();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        arrivingBytes = 0;
+        if (message instanceof HttpRequest request) {
+            headBytes = Math.max(headBytes, headBytes(request.uri(), request.headers()));
+            addUnanswered(1);
+        }
+        if (unanswered > MAX_UNANSWERED) {
+            ReferenceCountUtil.release(message);
+            channel.unsafe().close(channel.voidPromise());
+        } else {
+            context.fireChannelRead(message);
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        boolean ends = message instanceof LastHttpContent
+                && !(message instanceof HttpResponse interim
+                        && interim.status().codeClass() == HttpStatusClass.INFORMATIONAL);
+        var _ = context.write(message, ends ? promise.unvoid().addListener(this::onResponseWritten) : promise);
+    }
+
+    private void onResponseWritten(io.netty.util.concurrent.Future<?> written) {
+        if (written.isSuccess()) {
+            addUnanswered(-1);
+            charge();
+        }
+    }
+
+    private void addUnanswered(int requests) {
+        // a connection that is older than this handler may have had a request already
+        int now = Math.max(0, unanswered + requests);
+        quietSinceNanos = System.nanoTime();
+        unanswered = now;
+    }
+
+    private void charge() {
+        long bytes = headBytes + arrivingBytes + Math.max(0, unanswered - 1) * (headBytes + PIPELINED_BYTES);
+        if (bytes != chargedBytes) {
+            chargedBytes = bytes;
+            if (!port.charge(this, baseBytes(encrypted) + bytes)) {
+                abort(channel);
+            }
+        }
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    /** How long it has been idle, has been sending a head, or has had pipelined requests; otherwise 0. */
+    long expendableNanos(long nowNanos) {
+        return unanswered != 1 && channel.isRegistered() ? nowNanos - quietSinceNanos : 0;
+    }
+}

@@ -1,0 +1,116 @@
+package io.groupmembership.node.http.connection;
+
+import io.groupmembership.node.http.memory.SharedBuffers;
+import io.groupmembership.node.http.memory.SlowClients;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.CoalescingBufferQueue;
+
+/**
+ * Holds what was written to one connection, and passes it on in slices, each when the socket has taken the last one.
+ * Netty and TLS copy all that they get, so a thousand slow readers of one large answer would cost a thousand copies.
+ * Between slices, other connections get their turn. Used only on the connection's event loop.
+ */
+final class OutboundQueue extends ChannelDuplexHandler {
+    /** One record of TLS. */
+    private static final int SLICE_BYTES = 16 * 1024;
+
+    /** The objects around each buffer. */
+    private static final int WRITE_BYTES = 256;
+
+    private final Channel channel;
+    private final SlowClients slowClients;
+    private final boolean encrypted;
+    private final CoalescingBufferQueue queue;
+
+    private long ownBytes;
+    private int sharedWrites;
+    private boolean sending;
+    private boolean flushScheduled;
+    private boolean progressed;
+    private boolean reported;
+
+    OutboundQueue(Channel channel, SlowClients slowClients, boolean encrypted) {
+        this.channel = channel;
+        this.slowClients = slowClients;
+        this.encrypted = encrypted;
+        // streams learn from the channel's writability that their client is slow
+        this.queue = new CoalescingBufferQueue(channel, 4, true);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        ByteBuf bytes = (ByteBuf) message;
+        int shared = SharedBuffers.owns(bytes) ? 1 : 0;
+        long own = WRITE_BYTES + (shared == 1 ? 0L : bytes.readableBytes());
+        ownBytes += own;
+        sharedWrites += shared;
+        queue.add(direct(bytes), promise.unvoid().addListener(_ -> {
+            ownBytes -= own;
+            sharedWrites -= shared;
+        }));
+    }
+
+    /** The socket needs this copy anyway, and the heap is free at once. */
+    private ByteBuf direct(ByteBuf bytes) {
+        if (bytes.isDirect()) {
+            return bytes;
+        }
+        try {
+            return channel.alloc().directBuffer(bytes.readableBytes()).writeBytes(bytes);
+        } finally {
+            bytes.release();
+        }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        if (!sending && !queue.isEmpty()) {
+            // set first: taking a slice may wake a stream, which then writes
+            sending = true;
+            ChannelPromise taken = context.newPromise();
+            ByteBuf slice = queue.remove(SLICE_BYTES, taken);
+            var _ = context.writeAndFlush(slice, taken.addListener(_ -> onSliceSent(context, taken)));
+        }
+        report();
+    }
+
+    private void onSliceSent(ChannelHandlerContext context, ChannelPromise taken) {
+        if (!taken.isSuccess()) {
+            queue.releaseAndFailAll(taken.cause());
+            var _ = context.close();
+        }
+        sending = false;
+        progressed = true;
+        report();
+        if (!queue.isEmpty() && !flushScheduled) {
+            flushScheduled = true;
+            context.executor().execute(() -> {
+                flushScheduled = false;
+                flush(context);
+            });
+        }
+    }
+
+    private void report() {
+        boolean waits = sending || !queue.isEmpty();
+        if (waits) {
+            slowClients.recordBacklog(
+                    channel, ownBytes + (sending && encrypted ? SLICE_BYTES : 0), sharedWrites > 0, progressed);
+        } else if (reported) {
+            slowClients.forget(channel);
+        }
+        reported = waits;
+        progressed = false;
+    }
+
+    /** Closing fails the slice that is under way, and that fails the rest. This is for what was never flushed. */
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        context.fireChannelInactive();
+        flush(context);
+    }
+}

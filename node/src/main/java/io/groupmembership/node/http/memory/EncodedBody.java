@@ -1,0 +1,60 @@
+package io.groupmembership.node.http.memory;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/**
+ * One answer's reference to bytes that other answers may share. It is released once: when the bytes are written, or
+ * when the answer has failed.
+ */
+public final class EncodedBody {
+    private enum State {
+        HELD,
+        WRITING,
+        RELEASED
+    }
+
+    private final RefCountedBytes bytes;
+    private final AtomicReference<State> state = new AtomicReference<>(State.HELD);
+
+    /** Takes ownership of one reference. */
+    EncodedBody(RefCountedBytes bytes) {
+        this.bytes = bytes;
+    }
+
+    /** Bytes on the heap, which the connection copies. */
+    public static EncodedBody of(Buffer bytes) {
+        return new EncodedBody(new RefCountedBytes(bytes, _ -> {}));
+    }
+
+    /** A body with the same bytes for another answer. Call it before this one is written or released. */
+    public EncodedBody retainedDuplicate() {
+        if (!bytes.retain()) {
+            throw new IllegalStateException("the bytes are released");
+        }
+        return new EncodedBody(bytes);
+    }
+
+    /**
+     * Writes the bytes and releases them when they are written.
+     *
+     * @param write starts writing, and completes when that has succeeded or failed
+     * @return false if the body was already released, in which case nothing is written
+     */
+    public boolean write(Function<Buffer, Future<Void>> write) {
+        if (!state.compareAndSet(State.HELD, State.WRITING)) {
+            return false;
+        }
+        write.apply(bytes.buffer()).onComplete(written -> bytes.release());
+        return true;
+    }
+
+    /** Releases the bytes, unless they are being written. */
+    public void release() {
+        if (state.compareAndSet(State.HELD, State.RELEASED)) {
+            bytes.release();
+        }
+    }
+}

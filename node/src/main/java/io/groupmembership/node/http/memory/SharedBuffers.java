@@ -1,0 +1,141 @@
+package io.groupmembership.node.http.memory;
+
+import io.groupmembership.node.raft.replica.OverloadedException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.buffer.impl.BufferImpl;
+import jakarta.inject.Singleton;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Large answers and events, outside the heap and within one quota. Equal ones that are being sent at the same time are
+ * one buffer, which counts once. If there is no room, the clients that have stopped reading are disconnected, so that
+ * the next attempt finds some. Thread-safe.
+ */
+@Singleton
+public final class SharedBuffers {
+    /** These are never refused, and not worth sharing. */
+    public static final int SMALL_BYTES = 2 * 1024;
+
+    /** Larger ones must leave an eighth of the quota to these. */
+    private static final int MEDIUM_BYTES = 64 * 1024;
+
+    private static final int FIRST_PART_BYTES = 16 * 1024;
+    private static final int MAX_PART_BYTES = 1024 * 1024;
+
+    private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(true, true);
+
+    private final Quota quota;
+    private final SlowClients slowClients;
+    private final Map<Object, RefCountedBytes> inUse = new ConcurrentHashMap<>();
+
+    SharedBuffers(HttpMemory memory, SlowClients slowClients) {
+        this.quota = memory.answers();
+        this.slowClients = slowClients;
+    }
+
+    public static boolean owns(ByteBuf bytes) {
+        return ALLOCATOR.equals(bytes.alloc());
+    }
+
+    /** @param key equal keys mean equal bytes */
+    public Optional<EncodedBody> find(Object key) {
+        RefCountedBytes known = inUse.get(key);
+        return known != null && known.retain() ? Optional.of(new EncodedBody(known)) : Optional.empty();
+    }
+
+    /**
+     * The buffer of this key, or else a copy of the bytes.
+     *
+     * @throws OverloadedException if there is no room
+     */
+    public EncodedBody share(Object key, Buffer bytes) {
+        if (bytes.length() <= SMALL_BYTES) {
+            return EncodedBody.of(bytes);
+        }
+        return find(key)
+                .orElseGet(() -> fill(
+                        key,
+                        parts -> parts.add(bytes.length())
+                                .writeBytes(((BufferImpl) bytes).byteBuf(), 0, bytes.length())));
+    }
+
+    /**
+     * Takes room while the content is written, because its size is not known before.
+     *
+     * @throws OverloadedException if there is no room
+     */
+    public EncodedBody write(Object key, Consumer<OutputStream> content) {
+        return fill(key, content::accept);
+    }
+
+    private EncodedBody fill(Object key, Consumer<Parts> content) {
+        Parts parts = new Parts();
+        try {
+            content.accept(parts);
+        } catch (RuntimeException | Error e) {
+            parts.free();
+            throw e;
+        }
+        RefCountedBytes bytes = new RefCountedBytes(BufferImpl.buffer(parts.joined()), freed -> {
+            inUse.remove(key, freed);
+            parts.free();
+        });
+        inUse.put(key, bytes);
+        return new EncodedBody(bytes);
+    }
+
+    /** Grows by adding parts: a single buffer would need twice its size to grow. */
+    private final class Parts extends OutputStream {
+        private final List<ByteBuf> parts = new ArrayList<>();
+        private long reservedBytes;
+
+        ByteBuf add(int bytes) {
+            if (!quota.tryAcquire(bytes, reservedBytes + bytes <= MEDIUM_BYTES ? 0 : quota.limit() / 8)) {
+                slowClients.closeStalled();
+                throw new OverloadedException(
+                        "this answer does not fit into the " + (quota.limit() >> 20)
+                                + " MiB that this node has for answers: try again later, ask for less, or give the node a larger heap");
+            }
+            reservedBytes += bytes;
+            parts.add(ALLOCATOR.directBuffer(bytes, bytes));
+            return parts.getLast();
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            for (int done = 0; done < length; ) {
+                ByteBuf part = parts.isEmpty() || !parts.getLast().isWritable()
+                        ? add(Math.clamp(reservedBytes / 4, FIRST_PART_BYTES, MAX_PART_BYTES))
+                        : parts.getLast();
+                int now = Math.min(length - done, part.writableBytes());
+                part.writeBytes(bytes, offset + done, now);
+                done += now;
+            }
+        }
+
+        @Override
+        public void write(int one) {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        ByteBuf joined() {
+            return parts.size() == 1
+                    ? parts.getFirst()
+                    : ALLOCATOR.compositeDirectBuffer(parts.size() + 1).addComponents(true, parts);
+        }
+
+        void free() {
+            parts.forEach(ByteBuf::release);
+            quota.release(reservedBytes);
+        }
+    }
+}
