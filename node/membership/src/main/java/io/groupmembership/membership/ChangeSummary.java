@@ -5,13 +5,16 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Says what a change did, in one short line for people: "worker-1 was drained; worker-2 leads". */
+/** Describes a view change in one short line: "worker-1 was drained; worker-2 leads". */
 public final class ChangeSummary {
     private static final int MAX_NAMES = 3;
 
     private ChangeSummary() {}
 
-    /** Bad news comes first. Empty if the change has no members, and the lead has not moved. */
+    /**
+     * Returns the summary, with crashes and evictions first. It is empty if the change affects no member and the leader
+     * is the same.
+     */
     public static String of(ViewChange change) {
         Map<MemberChangeType, List<Member>> members = new EnumMap<>(MemberChangeType.class);
         change.left().forEach(gone -> add(members, MemberChangeType.of(gone.reason()), gone.member()));

@@ -15,6 +15,8 @@ public sealed interface Command {
     record Join(GroupKey group, List<Joiner> joiners) implements Command {}
 
     /**
+     * One member that requests to join.
+     *
      * @param replaces the current incarnation that the joiner replaces, if it named one
      * @param keep whether it rejoins after a crash; only for a member without an agent
      */
@@ -25,8 +27,8 @@ public sealed interface Command {
     }
 
     /**
-     * A kept member has answered again. It joins as it was when it was removed, but only if its name is free and it is
-     * still kept.
+     * Lets a kept member rejoin after it has answered a probe. It joins as it was when it was removed, but only if its
+     * name is free and it is still kept.
      *
      * @param probed the member, with the address at which it answered
      */
@@ -36,6 +38,8 @@ public sealed interface Command {
     record DeleteGroup(GroupKey group) implements Command {}
 
     /**
+     * Ends a membership on request.
+     *
      * @param incarnation ensures that a successor is not removed by mistake; empty means the member that has the id now
      * @param evidence is recorded with the removal
      */
@@ -48,10 +52,10 @@ public sealed interface Command {
     /** Withdraws one instance's join, whether it is a member, waits to replace another, or is unknown. */
     record Withdraw(GroupKey group, String memberId, UUID instance) implements Command {}
 
-    /** A cut: memberships that end together, with one new view for each of their groups. */
+    /** Removes several members together, with one new view for each of their groups. */
     record Remove(List<Removal> targets) implements Command {}
 
-    /** Skipped if the member has another incarnation or assignment epoch by now. */
+    /** One member to remove, and why. It is skipped if its incarnation or assignment epoch has changed. */
     record Removal(
             GroupKey group,
             String memberId,
@@ -61,15 +65,15 @@ public sealed interface Command {
             Evidence evidence) {}
 
     /**
-     * Revokes members that two of their three seats don't hear, with the reason {@code CRASHED}. An earlier revocation
-     * stays as it is.
+     * Revokes the leases of members that don't answer two of their three monitors, with the reason {@code CRASHED}. An
+     * earlier revocation stays as it is.
      */
     record RevokeSuspected(List<SuspectedMember> members) implements Command {
-        /** So many fit into a log entry, whatever their names. */
+        /** This many members fit into a log entry, even with the longest names. */
         public static final int MAX_MEMBERS = 10_000;
     }
 
-    /** Skipped if the member has another incarnation by now, or only one seat. */
+    /** One member to revoke. It is skipped if its incarnation has changed, or if it now has only one seat. */
     record SuspectedMember(GroupKey group, String memberId, long incarnation) {}
 
     /** Sets a group's policy. */
@@ -78,7 +82,7 @@ public sealed interface Command {
     /**
      * Sets limits of namespaces.
      *
-     * @param replacesAll whether these replace all others
+     * @param replacesAll whether these settings replace all existing limits
      */
     record PutLimits(boolean replacesAll, List<NamespaceLimitSetting> settings) implements Command {}
 
@@ -104,30 +108,38 @@ public sealed interface Command {
     record KvDelete(String key, KvCondition condition) implements KvWrite {}
 
     /**
-     * Changes a key only if the token leads the group.
+     * Changes a key only if the token is that of the group's current leader.
      *
-     * @param token a member's lead order
+     * @param token a fencing token, which is a member's {@link Member#leadOrder}
      */
     record IfLeader(GroupKey group, long token, KvWrite write) implements Command {}
 
-    /** Changes a key only if the grant is the present one of its shard. */
+    /** Changes a key only if the grant is the shard's current one. */
     record IfOwner(GroupKey group, Grant grant, KvWrite write) implements Command {}
 
     /** Sets the number of a group's shards. It applies once no shard of the old count has an owner. */
     record PutShards(GroupKey group, int count) implements Command {}
 
-    /** Grants free shards to their heirs, and recalls the others for them. Safe whatever it says. */
+    /**
+     * Grants free shards to their transferees, and asks the owners of the other shards to release them. Even a wrong or
+     * outdated plan never gives a shard two owners.
+     */
     record MoveShards(GroupKey group, List<ShardMove> moves) implements Command {}
 
-    /** @param transferee an incarnation; skipped unless that member can get shards */
+    /**
+     * Shards that should move to one member.
+     *
+     * @param transferee the member's incarnation; the move is skipped unless that member can get shards
+     */
     record ShardMove(long transferee, List<Integer> shards) {}
 
     /**
-     * Sent by a member's agent.
+     * An agent's report about its member's shards.
      *
-     * @param capacity how many shards it takes at most
-     * @param released has no effect on a later grant, so the request may be repeated or arrive late
-     * @param failures replace the member's earlier ones
+     * @param capacity the maximum number of shards that the member accepts
+     * @param released the grants that it gives back. Later grants are not affected, so the request may be retried or
+     *     arrive late
+     * @param failures the shards that have failed on it; these replace its earlier list
      */
     record ReportShards(
             GroupKey group,
@@ -159,7 +171,7 @@ public sealed interface Command {
     record Tick(List<Beat> beats) implements Command {}
 
     /**
-     * A node's sign of life.
+     * A node's heartbeat to the Raft leader.
      *
      * @param bootId a random number that the process generated when it started
      * @param nonce a new random number for each beat; the node's lease counts from its creation
@@ -171,21 +183,25 @@ public sealed interface Command {
     record Assign(List<Assignment> assignments) implements Command {}
 
     /**
-     * Skipped if the member has another incarnation or assignment epoch by now, or the node is not live.
+     * Gives one member a monitor. It is skipped if the member's incarnation or assignment epoch has changed, or if the
+     * node is not live.
      *
      * @param to the nodeId of the new monitor
-     * @param heard whether that node has reached the member; older nodes also send false, if the monitor only doubts
-     *     itself
+     * @param heard whether that node has reached the member; older nodes also send false if the monitor only suspects a
+     *     fault of its own
      */
     record Assignment(
             GroupKey group, String memberId, long incarnation, int assignmentEpoch, String to, boolean heard) {}
 
-    /** Seats whose nodes don't hear their members. Without moves, this only raises the format level. */
+    /**
+     * Moves seats away from nodes that get no answers from their members. Without moves, this only raises the format
+     * level.
+     */
     record MoveSeats(List<SeatMove> moves) implements Command {}
 
     /**
-     * Skipped if the member has another incarnation or is revoked, the seat has another epoch, or the node is not live
-     * or has a seat of this member.
+     * Moves one seat. It is skipped if the member's incarnation or the seat's epoch has changed, if the member is
+     * revoked, or if the node is not live or already has a seat of this member.
      *
      * @param to the nodeId of a node that has reached the member
      */
@@ -213,11 +229,11 @@ public sealed interface Command {
     /**
      * Makes a member next in line for the lead.
      *
-     * @param token of the leader; refused if another one leads by now
+     * @param token the leader's token; the command is refused if the leader has changed
      * @param now whether to ask the leader to hand over, too
      */
     record MoveLead(GroupKey group, long token, String memberId, long incarnation, boolean now) implements Command {
-        /** Each member that is passed over asks for a new token, so their number is limited. */
+        /** The maximum number of standbys that one move may skip, because each of them requests a new token. */
         public static final int MAX_PASSED = 1_000;
     }
 
@@ -234,17 +250,20 @@ public sealed interface Command {
 
         /**
          * Sent by the member itself: it gives up the lead that it had with this token, and its application knows. Has
-         * no effect on a later token, so the request may be repeated or arrive late.
+         * no effect on a later token, so the request may be retried or arrive late.
          */
         record GivesUp(long token) implements Amendment {}
 
-        /** All of its metadata. */
+        /** Replaces all of the member's metadata. */
         record Described(Map<String, String> metadata) implements Amendment {}
 
-        /** Changes nothing, but needs {@link FormatLevel#LEVEL_4}: only then do a kept member's changes outlast it. */
+        /**
+         * Changes nothing, but requires {@link FormatLevel#LEVEL_4}. Only from that level on does a kept member still
+         * have its changes after it rejoins.
+         */
         record SurvivesRejoin() implements Amendment {}
 
-        /** Every later member with its id joins drained, until a drain is undone. The member may be absent. */
+        /** Makes every later member with this id join drained, until the drain is undone. The member may be absent. */
         record KeepsDrain() implements Amendment {}
     }
 
@@ -258,7 +277,7 @@ public sealed interface Command {
      *     the form that nodes below {@link FormatLevel#LEVEL_3} can read
      */
     record Recover(long recoveryEpoch, long provenIncarnation, boolean renewsTokens) implements Command {
-        /** The numbers of all epochs then stay below 2^53, which every JSON reader can hold. */
+        /** The largest epoch whose numbers stay below 2^53, so that every JSON parser reads them exactly. */
         public static final int MAX_EPOCH = (1 << 13) - 1;
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Keeps an entry's events until readers can see its changes. */
+/** Buffers the events of a log entry, so that they can be delivered once readers see its changes. */
 public class EventBuffer implements EventSink {
     private final List<Consumer<EventSink>> events = new ArrayList<>();
 

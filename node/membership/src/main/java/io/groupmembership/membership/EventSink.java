@@ -3,10 +3,11 @@ package io.groupmembership.membership;
 import java.util.Set;
 
 /**
- * Receives a command's changes, in order. Must return at once and not call back.
+ * Receives the changes that a command makes to the state, in order. Its methods must return at once, and must not call
+ * back into the state.
  *
- * <p>A node passes them on only after the whole entry ({@link EventBuffer}), when the state includes later commands.
- * So each event carries all that must be as of its own command.
+ * <p>A node delivers the events only after it has applied the whole log entry ({@link EventBuffer}). By then the state
+ * includes later commands, so each event carries the values that must date from its own command.
  */
 public interface EventSink {
     /** Ignores all changes. */
@@ -17,7 +18,8 @@ public interface EventSink {
     /**
      * A member has joined, or has a new assignment epoch.
      *
-     * @param policy of its group at that moment. With a later, shorter one, a new monitor would not wait long enough
+     * @param policy the group's policy at that moment. With a later, shorter one, a new monitor would not wait long
+     *     enough
      */
     default void onAssigned(GroupKey group, Member member, GroupPolicy policy) {}
 
@@ -30,15 +32,15 @@ public interface EventSink {
     default void onRemoved(GroupKey group, Member member) {}
 
     /**
-     * A group without members was deleted, or dropped to make room for another. If it is created again, its view numbers continue
-     * from a higher one.
+     * A group without members was deleted, or dropped to make room for another. If it is created again, its view
+     * numbers continue from a higher one.
      */
     default void onGroupDropped(GroupKey group) {}
 
     /**
      * The shards of a group have changed, or the members that can get some.
      *
-     * @param incarnations of the members whose own lists have changed
+     * @param incarnations the members whose shard lists have changed
      */
     default void onShardsChanged(GroupKey group, Set<Long> incarnations) {}
 
@@ -46,7 +48,7 @@ public interface EventSink {
      * The {@code OwnState} of these members has changed in more than the view's number. That of a member that has left
      * is only reported by {@link #onRemoved}.
      *
-     * @param position of the log entry, as in {@link ViewChange}
+     * @param position the position of the log entry, as in {@link ViewChange}
      */
     default void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {}
 

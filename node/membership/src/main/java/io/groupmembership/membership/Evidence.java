@@ -19,7 +19,7 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
     public static final int MAX_PROBES = 32;
     public static final int MAX_FIGURES = 16;
 
-    /** The most characters of each text. */
+    /** The maximum length of each text, in characters. */
     public static final int MAX_TEXT = 64;
 
     public static final Evidence NONE = new Evidence(-1, List.of(), Map.of());
@@ -45,7 +45,10 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
         return Collections.unmodifiableMap(figures);
     }
 
-    /** Texts are shared: after a mass failure, the leader holds the same few for every member. */
+    /**
+     * Shortens a long text. Short texts are interned, because after a mass failure the leader holds the same few for
+     * every member.
+     */
     private static String truncate(String text) {
         if (text.length() <= MAX_TEXT) {
             return text.intern();
@@ -63,19 +66,19 @@ public record Evidence(long lastAckMillisAgo, List<Probe> probes, Map<String, Lo
         }
     }
 
-    /** The evidence of a member that left because its command had ended. */
+    /** Returns the evidence of a member that left because its command had ended. */
     public static Evidence of(CommandResult command) {
         return new Evidence(
                 -1, List.of(), Map.of(EXIT_CODE, (long) command.exitCode(), RAN_MILLIS, command.ranMillis()));
     }
 
-    /** The reverse of {@link #of}. */
+    /** Returns the command result that {@link #of} has stored, if any. */
     public Optional<CommandResult> command() {
         return Optional.ofNullable(monitorHealth.get(EXIT_CODE))
                 .map(code -> new CommandResult(code.intValue(), monitorHealth.getOrDefault(RAN_MILLIS, 0L)));
     }
 
-    /** The number of probes and figures. */
+    /** Returns the number of probes and figures. */
     public int itemCount() {
         return probes.size() + monitorHealth.size();
     }

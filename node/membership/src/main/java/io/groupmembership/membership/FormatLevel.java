@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * falls, because that entry stays in the log. So a node proposes such an entry only if all nodes know its level.
  */
 public enum FormatLevel {
-    /** Joins, leaves, leases and keys. */
+    /** The base level has joins, leaves, leases and keys. */
     LEVEL_1(1, 2),
     /** Members can be changed in place. */
     LEVEL_2(2, 3),
@@ -28,9 +28,9 @@ public enum FormatLevel {
     /** Groups have shards. */
     LEVEL_7(7, 8),
     /**
-     * A seat moves to another node if its own does not hear the member, and some heartbeats are reserved. Namespaces
-     * have limits, and can be deleted. The state records who led, what each change did, how commands ended, and
-     * which shards fail. The lead can be moved, drains can last, and groups can outlast outages.
+     * A seat moves to another node if its holder gets no answers from the member, and some heartbeats are reserved.
+     * Namespaces have limits, and can be deleted. The state records who led, what each change did, how commands ended,
+     * and which shards fail. The lead can be moved, drains can last, and groups can outlast outages.
      */
     LEVEL_8(8, 9);
 
@@ -48,7 +48,7 @@ public enum FormatLevel {
         this.snapshotVersion = snapshotVersion;
     }
 
-    /** The lowest level whose nodes can read this command. */
+    /** Returns the lowest level whose nodes can read this command. */
     public static FormatLevel of(Command command) {
         return switch (command) {
             case Command.Amend amend when amend.keepsDrain() -> LEVEL_8;
@@ -93,7 +93,10 @@ public enum FormatLevel {
         return amend.amendments().stream().anyMatch(kind::isInstance);
     }
 
-    /** A command whose only effect is that the cluster reaches this level. Every node that knows the level reads it. */
+    /**
+     * Returns a command whose only effect is that the cluster reaches this level. Every node that knows the level reads
+     * it.
+     */
     public Command raisingCommand() {
         return switch (this) {
             case LEVEL_1 -> new Command.Remove(List.of());
@@ -111,7 +114,7 @@ public enum FormatLevel {
         return new Command.Amend(NO_GROUP, "_", OptionalLong.empty(), List.of(amendment));
     }
 
-    /** The level with a number that this release knows. */
+    /** Returns the level with this number, which this release must know. */
     public static FormatLevel ofNumber(int number) {
         for (FormatLevel level : values()) {
             if (level.number == number) {
@@ -121,7 +124,7 @@ public enum FormatLevel {
         throw new IllegalArgumentException("unknown format level " + number);
     }
 
-    /** The level of the state in a snapshot whose version this release can read. */
+    /** Returns the level that writes this snapshot version, which this release must know. */
     public static FormatLevel ofSnapshot(int version) {
         for (FormatLevel level : values()) {
             if (version <= level.snapshotVersion) {
@@ -131,7 +134,7 @@ public enum FormatLevel {
         throw new IllegalArgumentException("unknown snapshot version " + version);
     }
 
-    /** The number that people and other nodes see. */
+    /** Returns the number that people and other nodes see. */
     public int number() {
         return number;
     }

@@ -19,7 +19,7 @@ public record FormatSupport(int known, OptionalInt heldAt, boolean addsPeer) {
         return new FormatSupport(FormatLevel.LATEST.number(), heldAt);
     }
 
-    /** For a node of a release that has no setting to hold the level. */
+    /** Describes a node whose release has no setting to hold the level. */
     public static FormatSupport upTo(FormatLevel known) {
         return new FormatSupport(known.number(), OptionalInt.empty());
     }
@@ -28,7 +28,7 @@ public record FormatSupport(int known, OptionalInt heldAt, boolean addsPeer) {
         return level.number() <= known;
     }
 
-    /** Whether this node lets the cluster rise to the level. */
+    /** Returns whether this node lets the cluster rise to the level. */
     public boolean allows(FormatLevel level) {
         return level.number() <= highestAllowed();
     }

@@ -7,7 +7,10 @@ public record GroupKey(String namespace, String name) implements Comparable<Grou
     private static final Comparator<GroupKey> ORDER =
             Comparator.comparing(GroupKey::namespace).thenComparing(GroupKey::name);
 
-    /** Explicit, because monitors are chosen by it, and a record's own hash may differ between Java releases. */
+    /**
+     * Returns a hash that never changes. Monitors are chosen by it, and a record's generated hash may differ between
+     * Java releases.
+     */
     @Override
     public int hashCode() {
         return 31 * namespace.hashCode() + name.hashCode();

@@ -23,10 +23,10 @@ public record GroupPolicy(
     public static final long MAX_OUTLAST_MILLIS = 420_000;
     public static final GroupPolicy DEFAULT = new GroupPolicy(5_000, 3, Limits.DEFAULT_MAX_MEMBERS);
 
-    /** The most heartbeats a second for all members with three seats in a cluster. */
+    /** The cluster's budget of heartbeats per second for all members with three seats. */
     public static final int MAX_SEAT_HEARTBEATS = 6_000;
 
-    /** How many of them are kept for members that need three seats. */
+    /** The part of that budget that is reserved for members that can't work with one seat. */
     public static final int RESERVED_SEAT_HEARTBEATS = 1_500;
 
     /** With an interval of a second, a lease of this length outlasts an election and the change of a monitor. */
@@ -37,12 +37,18 @@ public record GroupPolicy(
     /** A command with the default stop time is stopped this long before its lease ends, in a pod with a CPU limit. */
     private static final long STOP_MILLIS = 3_700;
 
-    /** How many monitors a member gets if its agent can count three. The order is part of the formats. */
+    /** How many monitors a member gets if its agent supports three. The order is part of the formats. */
     public enum Seats {
         ONE,
-        /** One would do, unless the Raft leader dies. So members above the limit get one. */
+        /**
+         * Three monitors are preferred, but one is enough unless the Raft leader dies. Members beyond the heartbeat
+         * budget get one.
+         */
         THREE_IF_ROOM,
-        /** With one, members would be fenced whenever a node dies. So members above the limit are refused. */
+        /**
+         * Three monitors are required, because with one, members would be fenced whenever a node dies. Members beyond
+         * the heartbeat budget are refused.
+         */
         THREE
     }
 
@@ -55,9 +61,9 @@ public record GroupPolicy(
     }
 
     /**
-     * The shortest lease with which commands run on for this long. An outage may begin an interval after the last
-     * heartbeat, and the first ping after it may get lost. The interval is the default one, or the next longer one that
-     * works.
+     * Returns the policy with the shortest lease that keeps commands running through an outage of this length. It
+     * allows for an outage that begins one interval after the last heartbeat, and for the loss of the first ping
+     * afterwards. The interval is the default, or the next longer one that works.
      */
     public static GroupPolicy outlasting(long millis, int maxMembers) {
         for (long interval = DEFAULT.intervalMillis; interval <= MAX_INTERVAL_MILLIS; interval += 1_000) {
@@ -69,7 +75,10 @@ public record GroupPolicy(
         throw new IllegalArgumentException("no lease outlasts " + millis + " ms");
     }
 
-    /** If so, agents keep their promises short, so that only a silent member costs the long lease. */
+    /**
+     * Returns whether the policy was chosen to outlast outages. Agents then keep their promises short, so that a
+     * failover waits for the long lease only if the member is silent.
+     */
     public boolean outlasts() {
         return outlastMillis > 0;
     }
@@ -82,12 +91,15 @@ public record GroupPolicy(
         return new GroupPolicy(intervalMillis, misses, maxMembers, seats, enabled, outlastMillis);
     }
 
-    /** Whether this member gets three seats, if there is room. */
+    /** Returns whether this member gets three seats, if there is room. */
     public boolean wantsSeatsFor(MemberSpec member) {
         return seats != Seats.ONE && member.supportsSeats();
     }
 
-    /** The policy by which this member is monitored: a slower one, if the lease is too short for its only monitor. */
+    /**
+     * Returns the policy by which this member is monitored: a slower one, if the lease is too short for its only
+     * monitor.
+     */
     public GroupPolicy forMember(MemberSpec member) {
         boolean fits = switch (seats) {
             case ONE -> true;
@@ -97,14 +109,14 @@ public record GroupPolicy(
         return fits ? this : singleSeatFallback();
     }
 
-    /** The policy of the members that can't have three seats. */
+    /** Returns the policy of the members that can't have three seats. */
     public GroupPolicy singleSeatFallback() {
         return seats == Seats.ONE || leaseMillis() >= SLOW_INTERVAL_MILLIS * SLOW_MISSES
                 ? this
                 : new GroupPolicy(SLOW_INTERVAL_MILLIS, SLOW_MISSES, maxMembers);
     }
 
-    /** L: the time for which each confirmation of a monitor grants a member its membership. */
+    /** Returns the lease: how long each confirmation from a monitor lets a member act as one. */
     public long leaseMillis() {
         return intervalMillis * misses;
     }

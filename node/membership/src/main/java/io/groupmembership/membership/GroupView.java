@@ -7,7 +7,7 @@ import java.util.Optional;
  * The numbered member list of a group at one moment.
  *
  * @param members in join order
- * @param changedAtMillis the time of the last change, by the clock of the node that led then
+ * @param changedAtMillis the time of the last change, by the clock of the Raft leader at that time
  */
 public record GroupView(GroupKey group, long view, List<Member> members, GroupPolicy policy, long changedAtMillis) {
     public Optional<String> leader() {

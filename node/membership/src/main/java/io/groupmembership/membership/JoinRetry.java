@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The state remembers a refusal under its idempotency key, and agents up to 0.3.0 repeat their key while the cluster is
- * full. So a node proposes such a join again without the key. That is safe, because an instance joins only once.
+ * Decides whether a node must propose a refused join again without its idempotency key.
+ *
+ * <p>The state remembers a refusal under that key, and agents up to 0.3.0 reuse their key while the cluster is full, so
+ * they would keep getting the old refusal. Dropping the key is safe, because an instance joins only once.
  */
 public final class JoinRetry {
     private static final Set<Result.Refusal> NO_ROOM =
@@ -13,7 +15,11 @@ public final class JoinRetry {
 
     private JoinRetry() {}
 
-    /** @param result of the join with its key */
+    /**
+     * Returns whether an agent's join was refused for lack of room.
+     *
+     * @param result the result of the join with its key
+     */
     public static boolean isNeeded(Command.Join join, Result result) {
         return join.joiners().size() == 1
                 && join.joiners().getFirst().spec().hasAgent()

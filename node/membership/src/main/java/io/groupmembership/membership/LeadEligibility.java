@@ -5,9 +5,9 @@ import java.util.Optional;
 /**
  * Whether a member may lead its group. Most members don't need this record: they may lead, in the order of their joins.
  *
- * <p>If the leading member is held back, it keeps the lead until its agent gives it back, because its application must
- * know first. A member that may lead again goes last, with a new order, so that the orders of successive leaders only
- * grow.
+ * <p>A member is <em>held back</em> if it must not lead, for example because it is drained. A leader that is held back
+ * keeps the lead until its agent gives it back, because its application must know first. A member that may lead again
+ * goes last, with a new order, so that the orders of successive leaders only grow.
  *
  * @param drained whether an operator has drained it: it gets no more work
  * @param unready whether its application is not ready for work
@@ -17,17 +17,17 @@ import java.util.Optional;
 public record LeadEligibility(boolean drained, boolean unready, long order, boolean yields) {
     public static final long NEVER = 0;
 
-    /** For a member that joins before its application is ready. */
+    /** The eligibility of a member that joins before its application is ready. */
     public static final LeadEligibility NOT_READY = new LeadEligibility(false, true, NEVER);
 
-    /** For a member that may get work, but must not lead. */
+    /** The eligibility of a member that may get work, but must not lead. */
     public static final LeadEligibility FOLLOWER_ONLY = new LeadEligibility(false, false, NEVER);
 
     public LeadEligibility(boolean drained, boolean unready, long order) {
         this(drained, unready, order, false);
     }
 
-    /** The leading member, given the members in join order. */
+    /** Returns the leading member, given the members in join order. */
     public static Optional<Member> findLeader(Iterable<Member> members) {
         Member smallest = null;
         for (Member member : members) {
@@ -42,7 +42,7 @@ public record LeadEligibility(boolean drained, boolean unready, long order, bool
         return Optional.ofNullable(smallest);
     }
 
-    /** Whether the member must not lead. A standby's application gets ready only after it has the lead. */
+    /** Returns whether the member must not lead. A standby's application gets ready only after it has the lead. */
     public boolean holdsBack(MemberSpec member) {
         return drained || member.isPodWithoutAgent() || (unready && !member.standsBy());
     }

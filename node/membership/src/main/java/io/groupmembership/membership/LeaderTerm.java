@@ -3,8 +3,8 @@ package io.groupmembership.membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time for which a member had the lead of its group, with one token. The times are by the clock of the node that
- * led then; only for people, no rule uses them.
+ * A period in which one member led its group with one token; it is unrelated to Raft's terms. The times come from the
+ * clock of the Raft leader, and are only displayed. No rule uses them.
  *
  * @param view the first view with this leader, or {@link #EARLIER}
  * @param end null while it leads
@@ -16,17 +16,21 @@ public record LeaderTerm(
         long view,
         long sinceMillis,
         @Nullable End end) {
-    /** Instead of a view: the member led already when the record began. */
+    /** Stands for the view if the member was already leading when the cluster began to record terms. */
     public static final long EARLIER = 0;
 
-    /** @param view the first view after the term */
+    /**
+     * When and why a term ended.
+     *
+     * @param view the first view after the term
+     */
     public record End(long view, long atMillis, MemberChangeType reason) {}
 
     public boolean includes(long millis) {
         return millis >= sinceMillis && (end == null || millis < end.atMillis());
     }
 
-    /** Clocks differ between nodes, but no term ends before it began. */
+    /** Returns a copy that has ended. Its end is never before its start, although the nodes' clocks differ. */
     public LeaderTerm ended(long inView, long atMillis, MemberChangeType reason) {
         return new LeaderTerm(
                 memberId,

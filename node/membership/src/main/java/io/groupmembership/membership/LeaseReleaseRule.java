@@ -6,14 +6,20 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The word that nothing relies on a member's lease any more, although the application may still run. It comes from
- * the agent, or from the process that has outlived it. The member is removed at once, with the reason of its revocation,
- * or else as crashed.
+ * Turns a lease release into a removal.
+ *
+ * <p>A lease release states that nothing relies on a member's lease any more, although the application may still run.
+ * It comes from the agent, or from the process that has outlived it. The member is removed at once, with the reason of
+ * its revocation, or else as crashed.
  */
 public final class LeaseReleaseRule {
     private LeaseReleaseRule() {}
 
-    /** @param found the member with that id; another instance or incarnation is not affected */
+    /**
+     * Returns the removal, or empty if the release belongs to another instance or incarnation.
+     *
+     * @param found the member that currently has the id
+     */
     public static Optional<Command.Removal> removal(
             GroupKey group, Optional<Member> found, UUID instance, long incarnation) {
         return found.filter(member -> member.incarnation() == incarnation

@@ -9,7 +9,7 @@ public enum LeaveReason {
     EVICTED,
     REPLACED;
 
-    /** The word for it in the API. */
+    /** Returns the name that the API uses. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param unheardMoves how often in a row it was handed over without an answer; only commands from older nodes increase
  *     this, and only those nodes use it
  * @param revocation set if the membership will end when its lease expires
- * @param leading null for a member that leads when its turn comes
+ * @param leading its eligibility for the lead; null in the usual case that it may lead in join order
  * @param seats seats 1 to 3; empty for a member with one monitor. The node of seat 1 counts as its monitor
  */
 public record Member(
@@ -42,12 +42,12 @@ public record Member(
     /**
      * The place of one monitor.
      *
-     * @param slot of the node that holds it
+     * @param slot the slot of the node that holds the seat
      * @param epoch the member's assignment epoch when the node got it
      */
     public record Seat(int slot, int epoch) {}
 
-    /** A member in the history of views, without the data that only its monitor needs. */
+    /** Creates a member for the history of views, without the data that only its monitor needs. */
     public Member(
             MemberSpec spec,
             long incarnation,
@@ -69,19 +69,23 @@ public record Member(
         return hasSeats() ? THREE_SEATS : ONE_SEAT;
     }
 
-    /** @param number one of its {@link #seatNumbers} */
+    /**
+     * Returns one of the member's seats.
+     *
+     * @param number one of its {@link #seatNumbers}
+     */
     public Seat seat(int number) {
         return number == SeatHeartbeats.ONLY_SEAT ? new Seat(monitorSlot, assignmentEpoch) : seats.get(number - 1);
     }
 
-    /** The number of its seats that the node in this slot holds. */
+    /** Returns the number of its seats that the node in this slot holds. */
     public int seatsAt(int slot) {
         return hasSeats()
                 ? (int) seats.stream().filter(seat -> seat.slot() == slot).count()
                 : monitorSlot == slot ? 1 : 0;
     }
 
-    /** The member with these seats. Its assignment epoch is the latest of theirs. */
+    /** Returns the member with these seats. Its assignment epoch is the latest of theirs. */
     public Member withSeats(List<Seat> newSeats) {
         return new Member(
                 spec,
@@ -95,14 +99,17 @@ public record Member(
                 List.copyOf(newSeats));
     }
 
-    /** Gives one of three seats to a node, in a new epoch. The other two go on undisturbed. */
+    /**
+     * Returns a copy in which one of the three seats belongs to this node, in a new epoch. The other two seats keep
+     * their epochs.
+     */
     public Member withSeatAt(int number, int slot) {
         List<Seat> moved = new ArrayList<>(seats);
         moved.set(number - 1, new Seat(slot, assignmentEpoch + 1));
         return withSeats(moved);
     }
 
-    /** Gives it one monitor, in a new epoch. */
+    /** Returns a copy with this single monitor, in a new epoch. */
     public Member assignedTo(int newMonitorSlot) {
         return assignedTo(newMonitorSlot, 0);
     }
@@ -148,7 +155,7 @@ public record Member(
                 seats);
     }
 
-    /** The same member with a new description. */
+    /** Returns the same member with a new description. */
     public Member withSpec(MemberSpec newSpec) {
         return new Member(
                 newSpec,
@@ -176,22 +183,25 @@ public record Member(
                 seats);
     }
 
-    /** Like {@code leading}, but never null, for rules. */
+    /** Returns {@code leading}, or the default eligibility if that is null. */
     public LeadEligibility eligibility() {
         return leading == null ? new LeadEligibility(false, false, incarnation) : leading;
     }
 
-    /** The member with the smallest order leads; with {@link LeadEligibility#NEVER} it never leads. */
+    /**
+     * Returns the member's place in line, which is also its fencing token. The member with the smallest order leads,
+     * and one with {@link LeadEligibility#NEVER} does not.
+     */
     public long leadOrder() {
         return leading == null ? incarnation : leading.order();
     }
 
-    /** Whether it must not lead. */
+    /** Returns whether it must not lead. */
     public boolean isHeldBack() {
         return leading != null && leading.holdsBack(spec);
     }
 
-    /** Whether it is in line for the lead, and not on its way out. */
+    /** Returns whether it is in line for the lead, and not revoked. */
     public boolean isCandidate() {
         return leadOrder() != LeadEligibility.NEVER && revocation == null;
     }
@@ -200,17 +210,19 @@ public record Member(
         return LeadPriority.of(spec.metadata(LeadPriority.KEY).orElse(null));
     }
 
-    /** Whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease. */
+    /**
+     * Returns whether the member itself knows when its membership is over: only confirmed heartbeats give it a lease.
+     */
     public boolean hasLease() {
         return spec.mode() == HeartbeatMode.UDP;
     }
 
-    /** Whether its pod is being deleted. Rules of the log must not read this, because older nodes ignore it. */
+    /** Returns whether its pod is being deleted. Rules of the log must not read this, because older nodes ignore it. */
     public boolean isTerminating() {
         return spec.metadata(PodRun.TERMINATING).isPresent();
     }
 
-    /** Whether it may get shards, if it asks for some. */
+    /** Returns whether it may get shards, if it asks for some. */
     public boolean mayGetShards() {
         return revocation == null && !eligibility().drained() && !eligibility().unready();
     }

@@ -2,7 +2,10 @@ package io.groupmembership.membership;
 
 import java.util.Locale;
 
-/** What happened to a member, or to its lead. The order is part of the snapshot format: add at the end. */
+/**
+ * What happened to a member, or to its lead. The names appear in the API, and snapshots store the ordinals, so add new
+ * constants at the end.
+ */
 public enum MemberChangeType {
     CRASHED("crashed", "crashed"),
     EVICTED("was evicted", "were evicted"),
@@ -16,11 +19,14 @@ public enum MemberChangeType {
     READY("became ready", "became ready"),
     IN_LINE("got a new token", "got new tokens"),
     DESCRIBED("changed its metadata", "changed their metadata"),
-    /** Nothing more is known. */
+    /** The member has changed, but how is not known. */
     CHANGED("changed", "changed"),
     RECOVERED("lost its token in a forced recovery", "lost their tokens in a forced recovery"),
     RESTORED("led in the backup that the cluster was restored from", "led in the backup"),
-    /** Like {@link #CHANGED}: it may have been so before. */
+    /**
+     * This and the next two give the member's state when the kind of change is unknown. It may have been in that state
+     * before.
+     */
     IS_DRAINED("is drained", "are drained"),
     IS_NOT_READY("is not ready", "are not ready"),
     IS_READY("is ready", "are ready"),
@@ -45,7 +51,7 @@ public enum MemberChangeType {
         };
     }
 
-    /** The most important difference between two versions of a member. */
+    /** Returns the most important difference between two versions of a member. */
     public static MemberChangeType between(Member before, Member after) {
         LeadEligibility was = before.eligibility();
         LeadEligibility is = after.eligibility();
@@ -64,12 +70,12 @@ public enum MemberChangeType {
         return before.spec().equals(after.spec()) ? CHANGED : DESCRIBED;
     }
 
-    /** The word for it in the API. */
+    /** Returns the name that the API uses. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The words that follow the names of so many members. */
+    /** Returns the phrase that follows the members' names, in the singular or the plural. */
     public String phrase(int members) {
         return members == 1 ? singular : plural;
     }

@@ -30,7 +30,7 @@ import java.util.UUID;
  * Two specs are equal when their bytes are; metadata is packed in the order of its keys.
  */
 public final class MemberSpec {
-    /** More than any spec that passes the limits of the API. */
+    /** The maximum packed size. Every spec within the API's limits is smaller. */
     public static final int MAX_BYTES = 16 * 1024;
 
     private static final int TEXT_BYTES = 4 * Limits.ADDRESS_CHARACTERS;
@@ -79,12 +79,14 @@ public final class MemberSpec {
         return new MemberSpec(packed);
     }
 
-    /** The same member, but it may lead only after it was reported ready. Older nodes can't read this. */
+    /** Returns the same member, but it may lead only after it was reported ready. Older nodes can't read this. */
     public MemberSpec leadingWhenReady() {
         return withFlags(LEADS_WHEN_READY);
     }
 
-    /** The same member, but it joins as not ready, and may lead all the same. Needs {@link FormatLevel#LEVEL_5}. */
+    /**
+     * Returns the same member, but it joins as not ready, and may lead all the same. Needs {@link FormatLevel#LEVEL_5}.
+     */
     public MemberSpec standingBy() {
         return withFlags(STANDS_BY);
     }
@@ -94,8 +96,8 @@ public final class MemberSpec {
     }
 
     /**
-     * The same member as a pod without an agent, whose address a node has confirmed with the API server. It never leads,
-     * because it can't be fenced. Needs {@link FormatLevel#LEVEL_5}.
+     * Returns the same member as a pod without an agent, whose address a node has confirmed with the API server. It
+     * never leads, because it can't be fenced. Needs {@link FormatLevel#LEVEL_5}.
      */
     public MemberSpec asPodWithoutAgent() {
         return withFlags(POD_WITHOUT_AGENT);
@@ -105,7 +107,9 @@ public final class MemberSpec {
         return (packed[1] & POD_WITHOUT_AGENT) != 0;
     }
 
-    /** The same member, with a command that runs only while it leads. No rule reads this. Needs format level 8. */
+    /**
+     * Returns the same member, with a command that runs only while it leads. No rule reads this. Needs format level 8.
+     */
     public MemberSpec runningWhileLeader() {
         return withFlags(WHILE_LEADER);
     }
@@ -114,7 +118,7 @@ public final class MemberSpec {
         return (packed[1] & WHILE_LEADER) != 0;
     }
 
-    /** The same member, but it joins drained. Needs format level 8. */
+    /** Returns the same member, but it joins drained. Needs format level 8. */
     public MemberSpec joiningDrained() {
         return withFlags(JOINS_DRAINED);
     }
@@ -129,7 +133,7 @@ public final class MemberSpec {
         return new MemberSpec(changed);
     }
 
-    /** The same member, but it may lead without being reported ready. */
+    /** Returns the same member, but it may lead without being reported ready. */
     public MemberSpec leadingAtOnce() {
         if (!leadsWhenReady()) {
             return this;
@@ -144,7 +148,7 @@ public final class MemberSpec {
     }
 
     /**
-     * The same member with other metadata.
+     * Returns the same member with other metadata.
      *
      * @throws IllegalArgumentException if it is larger than the API's limits allow
      */
@@ -190,7 +194,7 @@ public final class MemberSpec {
         return new MemberSpec(packed);
     }
 
-    /** The size in a log entry, in bytes. */
+    /** Returns the size in a log entry, in bytes. */
     public int packedBytes() {
         return packed.length;
     }
@@ -217,7 +221,7 @@ public final class MemberSpec {
         return HeartbeatMode.values()[packed[0]];
     }
 
-    /** The target of heartbeats: the address, unless another one was given. */
+    /** Returns the target of heartbeats: the address, unless another one was given. */
     public String heartbeatAddress() {
         WireReader in = memberIdReader();
         in.skipBytes(TEXT_BYTES);
@@ -226,7 +230,7 @@ public final class MemberSpec {
         return heartbeatAddress.isEmpty() ? address : heartbeatAddress;
     }
 
-    /** The id that the member's agent generated when its process started; empty without an agent. */
+    /** Returns the id that the member's agent generated when its process started; empty without an agent. */
     public Optional<UUID> instance() {
         if (!hasAgent()) {
             return Optional.empty();
@@ -235,7 +239,7 @@ public final class MemberSpec {
                 new UUID((long) LONG.get(packed, HEAD_BYTES), (long) LONG.get(packed, HEAD_BYTES + Long.BYTES)));
     }
 
-    /** Whether it has a lease, and an agent that can count three seats. */
+    /** Returns whether it has a lease, and an agent that supports three seats. */
     public boolean supportsSeats() {
         return mode() == HeartbeatMode.UDP
                 && instance().filter(AgentInstance::countsSeats).isPresent();
@@ -245,7 +249,10 @@ public final class MemberSpec {
         return instance().map(AgentInstance::machineOf).orElse(Machine.UNKNOWN);
     }
 
-    /** An agent that is given no address announces the one at which it answers heartbeats. */
+    /**
+     * Returns whether the member has an address of its own. An agent that is given none announces its heartbeat address
+     * instead.
+     */
     public boolean hasAddress() {
         return !hasAgent() || mode() != HeartbeatMode.UDP || !address().equals(heartbeatAddress());
     }
@@ -258,7 +265,7 @@ public final class MemberSpec {
         return readMetadata(metadataReader());
     }
 
-    /** One value, without unpacking the others. */
+    /** Returns one metadata value without unpacking the others. */
     public Optional<String> metadata(String key) {
         WireReader in = metadataReader();
         for (int left = in.getSize(Limits.METADATA_BYTES); left > 0; left--) {
@@ -286,13 +293,13 @@ public final class MemberSpec {
         return metadata;
     }
 
-    /** Whether this is the memberId, in UTF-8. */
+    /** Returns whether this is the memberId, in UTF-8. */
     public boolean hasId(byte[] memberId) {
         int start = idStart();
         return Arrays.equals(packed, start, start + idLength(), memberId, 0, memberId.length);
     }
 
-    /** Whether the other has the same memberId. */
+    /** Returns whether the other has the same memberId. */
     public boolean hasIdOf(MemberSpec other) {
         int start = idStart();
         int otherStart = other.idStart();
@@ -300,7 +307,7 @@ public final class MemberSpec {
                 packed, start, start + idLength(), other.packed, otherStart, otherStart + other.idLength());
     }
 
-    /** Whether both specs are equal except for their metadata. */
+    /** Returns whether both specs are equal except for their metadata. */
     public boolean equalsIgnoringMetadata(MemberSpec other) {
         return Arrays.equals(packed, 0, metadataStart(), other.packed, 0, other.metadataStart());
     }
@@ -335,13 +342,13 @@ public final class MemberSpec {
         return (int) (mix(hash ^ rest) >>> 32);
     }
 
-    /** The offset of the memberId, after its size. */
+    /** Returns the offset of the memberId, after its size. */
     private int idStart() {
         int size = sizeStart();
         return packed[size] < 0 ? size + 2 : size + 1;
     }
 
-    /** The size is at most {@value #TEXT_BYTES}, so it takes one or two bytes. */
+    /** Returns the length of the memberId. It is at most {@value #TEXT_BYTES}, so it is stored in one or two bytes. */
     private int idLength() {
         int size = sizeStart();
         int low = packed[size];
@@ -378,7 +385,7 @@ public final class MemberSpec {
         return memberId() + "@" + address();
     }
 
-    /** The finalizer of SplitMix64 (Steele, Lea and Flood, 2014). */
+    /** Mixes the bits of a value with the finalizer of SplitMix64 (Steele, Lea and Flood, 2014). */
     public static long mix(long value) {
         long z = value + 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

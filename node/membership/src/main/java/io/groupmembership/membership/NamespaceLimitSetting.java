@@ -5,8 +5,8 @@ import io.groupmembership.protocol.NamespaceLimit;
 /**
  * One limit of one namespace.
  *
- * @param namespace {@link #DEFAULTS} for all that don't have their own
- * @param max {@link #NONE} removes the limit
+ * @param namespace its name, or {@link #DEFAULTS} for all namespaces without a limit of their own
+ * @param max the maximum, or {@link #NONE} to remove the limit
  */
 public record NamespaceLimitSetting(String namespace, NamespaceLimit limit, long max) {
     public static final String DEFAULTS = "";

@@ -15,7 +15,7 @@ import java.util.HexFormat;
  * @param live whether it takes part in monitoring
  * @param liveness grows each time the node becomes live: a command to declare it down names this number
  * @param members how many members it monitors
- * @param bootId of the process whose beat was committed last, 0 before the first
+ * @param bootId identifies the process whose beat was committed last, 0 before the first
  * @param downIndex the index of the log entry that last declared it down, -1 if there is none
  */
 public record NodeRecord(
@@ -30,9 +30,9 @@ public record NodeRecord(
         long bootId,
         long downIndex) {
 
-    /** More than a cluster will ever register: 7 nodes and their replacements. */
+    /** The maximum number of nodes that may ever register. It is ample for 7 nodes and their replacements. */
     public static final int MAX_NODES = 1_000;
-    /** The MD5 of nodeId, address and cluster name, in hexadecimal. It is not a secret. */
+    /** Returns the MD5 of nodeId, address and cluster name, in hexadecimal. It is not a secret. */
     public static String hashKey(String nodeId, String address, String clusterName) {
         try {
             byte[] name = (nodeId + "\n" + address + "\n" + clusterName).getBytes(StandardCharsets.UTF_8);

@@ -9,7 +9,7 @@ import java.util.UUID;
  * @param view the first view without it
  * @param monitor the node that monitored it, empty if none did
  * @param committedBy the node that led when the removal was committed
- * @param removedAtMillis by that node's clock; only for people, no rule uses it
+ * @param removedAtMillis the time by that node's clock; it is only displayed, and no rule uses it
  * @param instance the agent's process: a late retry of its join must not bring it back
  */
 public record RemovalRecord(

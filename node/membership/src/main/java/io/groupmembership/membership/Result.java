@@ -32,7 +32,7 @@ public sealed interface Result {
      */
     record Amended(long incarnation, long view, LeadEligibility leading) implements Result {}
 
-    /** How many of a cut's targets were still members. */
+    /** How many members a {@link Command.Remove} has removed. Those that were already gone don't count. */
     record Removed(int members) implements Result {}
 
     /** Done, without further data. */
@@ -40,7 +40,11 @@ public sealed interface Result {
 
     record Written(long version, boolean created) implements Result {}
 
-    /** @param number its meaning depends on the reason */
+    /**
+     * The command was refused, and nothing has changed.
+     *
+     * @param number a detail whose meaning depends on the reason
+     */
     record Refused(Refusal reason, long number) implements Result {}
 
     /** Why nothing was changed, and the meaning of the number. The order is part of the formats: add at the end. */
@@ -82,7 +86,7 @@ public sealed interface Result {
         TOO_MANY_HEARTBEATS,
         /** The number is how many shards the cluster may have. */
         TOO_MANY_SHARDS,
-        /** The token is not the present one of the shard, or the shard does not exist. */
+        /** The token is not the current one of the shard, or the shard does not exist. */
         NOT_OWNER,
         /** The member can't be fenced, so it can't own shards. */
         NO_LEASE,
@@ -107,7 +111,7 @@ public sealed interface Result {
         /** The number is how many members may be ahead of the one that is to lead. */
         TOO_MANY_AHEAD;
 
-        /** The limit of a namespace that was reached, if that is the reason. */
+        /** Returns the limit of a namespace that was reached, if that is the reason. */
         public Optional<NamespaceLimit> limit() {
             return Optional.ofNullable(
                     switch (this) {

@@ -14,7 +14,7 @@ public final class ShardMap {
     private final long[] owners;
     private final long[] transferees;
 
-    /** Keeps the arrays. */
+    /** Takes ownership of the arrays, without copying them. */
     public ShardMap(ShardSummary summary, long[] owners, long[] transferees) {
         this.summary = summary;
         this.owners = owners;
@@ -29,12 +29,12 @@ public final class ShardMap {
         return owners[shard];
     }
 
-    /** The member for which the shard was recalled. */
+    /** Returns the member that is to get the shard once its owner releases it, or 0. */
     public long transferee(int shard) {
         return transferees[shard];
     }
 
-    /** In the terms of the API. */
+    /** Converts the map to its form in the API. */
     public ShardTable describe(long nowMillis) {
         Map<Long, List<Integer>> byOwner = new HashMap<>();
         for (int shard = 0; shard < owners.length; shard++) {

@@ -10,25 +10,28 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards of a group in numbers.
+ * Counts of a group's shards, and the members that take them.
  *
- * @param nextCount differs from the count until all owners have released their shards
- * @param recalled how many of the owned shards should be released
- * @param takers in join order
- * @param movedAtMillis the time of the last change, by the clock of the node that led then
+ * @param nextCount the requested count, which applies once all owners have released their shards
+ * @param recalled how many shards their owners have been asked to release
+ * @param takers the members that accept or own shards, in join order
+ * @param movedAtMillis the time of the last change, by the clock of the Raft leader at that time
  * @param leaseMillis the longest lease of the group's policy
  */
 public record ShardSummary(
         int count, int nextCount, int owned, int recalled, List<Taker> takers, long movedAtMillis, long leaseMillis) {
     public static final ShardSummary NONE = new ShardSummary(0, 0, 0, 0, List.of(), 0, 0);
 
-    /** A release takes a lease at most. This is for elections, repeated requests and clocks that differ. */
+    /**
+     * How much longer than a lease a release may take before it counts as stuck. The margin allows for elections,
+     * retries and clock differences.
+     */
     private static final long STUCK_MARGIN_MILLIS = 15_000;
 
     /**
      * A member that takes shards, or still has some.
      *
-     * @param capacity 0 if it can't get shards now
+     * @param capacity how many shards it accepts; 0 if it can't get any now
      * @param failing those of its failures whose shards it still owns
      */
     public record Taker(
@@ -38,12 +41,12 @@ public record ShardSummary(
         }
     }
 
-    /** False if members only ask for some. */
+    /** Returns whether the group has shards. A summary also exists if members only request some. */
     public boolean hasShards() {
         return count > 0;
     }
 
-    /** In the terms of the API. */
+    /** Converts the summary to its form in the API. */
     public ShardTable describe(long nowMillis, @Nullable List<ShardTable.ShardOwner> owners) {
         IntSummaryStatistics held = takers.stream()
                 .filter(taker -> taker.capacity() > 0)

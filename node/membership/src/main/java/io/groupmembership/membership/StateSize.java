@@ -1,10 +1,10 @@
 package io.groupmembership.membership;
 
 /**
- * The room that a state takes, that a request adds, or that a node has for it.
+ * An amount of memory and disk: what a state takes, what a request adds, or what a node can hold.
  *
- * @param memoryBytes on a node's heap
- * @param diskBytes in one snapshot
+ * @param memoryBytes the size on a node's heap
+ * @param diskBytes the size in one snapshot
  */
 public record StateSize(long memoryBytes, long diskBytes) {
     public static final StateSize ZERO = new StateSize(0, 0);
@@ -13,7 +13,7 @@ public record StateSize(long memoryBytes, long diskBytes) {
         return new StateSize(memoryBytes + other.memoryBytes, diskBytes + other.diskBytes);
     }
 
-    /** By how much this is larger than the other; never negative. */
+    /** Returns by how much this size exceeds the other, or 0 where it does not. */
     public StateSize excessOver(StateSize other) {
         return new StateSize(Math.max(0, memoryBytes - other.memoryBytes), Math.max(0, diskBytes - other.diskBytes));
     }

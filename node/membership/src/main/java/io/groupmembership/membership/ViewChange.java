@@ -8,7 +8,8 @@ import java.util.Optional;
  * The difference between a view and the previous one: first remove the members that left, then append those that
  * joined. No member is in both lists, but if a member was replaced, its id is.
  *
- * @param position of its log entry: the index, with the recovery epoch in the bits above; several changes may share one
+ * @param position the position of its log entry: the index, with the recovery epoch in the bits above; several changes
+ *     may share one
  * @param view the number of the new view
  * @param leader the memberId of the new view's leader
  * @param amended members that stay, with a changed description or order
@@ -27,20 +28,20 @@ public record ViewChange(
     private static final long DETAILS_BYTES = 48;
 
     /**
-     * What only a comparison with the previous view shows.
+     * Facts about the change that otherwise only a comparison with the previous view would show.
      *
-     * @param leadMoved whether the leader or its token may be another one
+     * @param leadMoved whether the leader or its token may have changed
      * @param amendments what happened to the amended members, by incarnation
      */
     public record Details(boolean leadMoved, Map<Long, MemberChangeType> amendments) {
-        /** Below format level 8, whose snapshots have no room for more. */
+        /** The value below format level 8, whose snapshots can't store details. */
         public static final Details UNKNOWN = new Details(true, Map.of());
     }
 
     /** A membership that has ended. */
     public record Left(Member member, LeaveReason reason) {}
 
-    /** The approximate memory for this change, in bytes. */
+    /** Returns the approximate memory for this change, in bytes. */
     public long weightBytes() {
         long bytes = CHANGE_BYTES + (joined.size() + left.size() + amended.size()) * MEMBER_BYTES;
         bytes += details.amendments().size() * DETAILS_BYTES;

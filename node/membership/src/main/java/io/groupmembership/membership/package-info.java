@@ -1,6 +1,8 @@
 /**
- * The rules: the cluster's state, and how each command changes it. There is no I/O, no thread and no clock in this
- * package: the same commands in the same order give the same state on every node, and in a simulator.
+ * The values that the cluster's state machine takes and returns: commands, results, members and views.
+ *
+ * <p>Neither this package nor those below it use I/O, threads or clocks. So the same commands in the same order give
+ * the same state on every node, and in a simulator.
  */
 @NullMarked
 package io.groupmembership.membership;

@@ -6,19 +6,25 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.heartbeat.Availability;
 import java.util.function.Consumer;
 
-/** What one node can find out about a member's availability. */
+/** Finds out from one node whether a member can take work. */
 public interface AvailabilityProber {
 
-    /** Such a probe follows this policy instead of the group's, so it gives up after 1.2 s. */
+    /** The timing of these probes. It replaces the group's policy, so that a probe times out after 1.2 s. */
     GroupPolicy POLICY = new GroupPolicy(2_000, 1, 1);
 
-    /** Asks the member's agent now; an idle one connects first. The answer comes exactly once, on the caller's thread. */
+    /**
+     * Probes the member's agent now; an idle agent connects first. The callback runs exactly once, on the caller's
+     * thread.
+     */
     void probe(GroupKey group, Member member, Consumer<Availability> answer);
 
-    /** Whether the member is one of the {@link UnavailableMembers}. */
+    /** Returns whether the member is one of the {@link UnavailableMembers}. */
     boolean isReported(Member member);
 
-    /** Like {@link #probe}, but for any member: without an agent to ask, its monitor's word counts. */
+    /**
+     * Works like {@link #probe}, but for any member. One without a lease is available unless its monitor has reported
+     * it.
+     */
     default void check(GroupKey group, Member member, Consumer<Availability> answer) {
         if (member.hasLease()) {
             probe(group, member, answer);

@@ -27,15 +27,15 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Sees to it that an available member follows one that ends its work or can't do it. Every node does this.
+ * Ensures that work goes to an available member when its holder stops or can't do it. Every node runs one.
  *
  * <ol>
- *   <li>Before a leader hands over, the next in line is probed. If it is unavailable, it is passed over for the available
- *       standby with the highest priority, and among equals for the first in line.
+ *   <li>Before a leader hands over, the next in line is probed. If it is unavailable, it is passed over for the
+ *       available standby with the highest priority, and among equals for the first in line.
  *   <li>The same happens as soon as the next in line is disconnected, or is silent in a group that outlasts outages. In
  *       other groups a silent member is soon removed, and members that crash together must cause only one view.
- *   <li>If no standby is available at a handover in a group that outlasts outages, they lose their tokens until they ask
- *       again. Otherwise a leader that restarts would wait behind a dead one for its long lease.
+ *   <li>If no standby is available at a handover in a group that outlasts outages, they lose their tokens until they
+ *       ask again. Otherwise a leader that restarts would wait behind a dead one for its long lease.
  *   <li>A stalled member is replaceable if it holds the lead or shards, and a member that could get them is available.
  * </ol>
  *
@@ -43,14 +43,21 @@ import java.util.function.LongConsumer;
  */
 public class FailoverCoordinator {
 
-    /** The most members that are probed at once. Half of them are the best ones, and the others change with each search. */
+    /**
+     * The maximum number of members that are probed at once. Half are the best candidates, and the other half rotates
+     * with each search.
+     */
     private static final int MAX_PROBES = 16;
 
-    /** The replicated state, as one node has it. */
+    /** This node's access to the replicated state and the log. */
     public interface Log {
         <T> T read(Function<MembershipState, T> reader);
 
-        /** @param done runs on the caller's thread when the command is committed or has failed */
+        /**
+         * Proposes a command.
+         *
+         * @param done runs on the caller's thread when the command is committed or has failed
+         */
         void propose(Command command, Runnable done);
     }
 
@@ -63,7 +70,9 @@ public class FailoverCoordinator {
         this.prober = prober;
     }
 
-    /** Whether a request in which this member gives up the lead or leaves must wait for {@link #beforeHandover}. */
+    /**
+     * Returns whether a request in which this member gives up the lead or leaves must wait for {@link #beforeHandover}.
+     */
     public static boolean needsHandoverCheck(MembershipState state, GroupKey group, long incarnation) {
         return state.leader(group)
                         .filter(leader -> leader.incarnation() == incarnation && leader.hasLease())
@@ -72,7 +81,11 @@ public class FailoverCoordinator {
                 && state.standbys(group, 2).size() >= (state.policy(group).outlasts() ? 1 : 2);
     }
 
-    /** @param mayRevokeTokens false while agents can't ask for new ones, because Kubernetes' API server is down */
+    /**
+     * Makes an available standby next in line, if there is one, and then runs the callback.
+     *
+     * @param mayRevokeTokens false while agents can't ask for new ones, because Kubernetes' API server is down
+     */
     public void beforeHandover(GroupKey group, boolean mayRevokeTokens, Runnable done) {
         List<Member> probed = log.read(state ->
                 state.standbys(group, mayRevokeTokens && state.policy(group).outlasts() ? MAX_PROBES / 2 : 0));
@@ -80,9 +93,11 @@ public class FailoverCoordinator {
     }
 
     /**
-     * A standby loses its token if one command makes it unready and ready again, but a member that leads by then does not.
-     * A drain would also work for members that stand by unready, but it could undo somebody else's drain. A report of
-     * readiness is repeated until the view shows it.
+     * Takes the tokens of these standbys away, by marking each as not ready and then as ready in one command. A member
+     * that has become the leader by then keeps its token.
+     *
+     * <p>A drain would also work for members that stand by while not ready, but undoing it could undo somebody else's
+     * drain. Overwriting readiness is harmless, because it is reported again until the view shows it.
      */
     private void revokeTokens(GroupKey group, List<Member> standbys, Runnable done) {
         if (standbys.isEmpty()) {
@@ -161,7 +176,7 @@ public class FailoverCoordinator {
                         leader.eligibility().yields()));
     }
 
-    /** Call this for the members that have missed a round of this node. */
+    /** Handles members that have missed a round of this node's pings. */
     public void onSilent(List<PeerMessage.ProbeRequest> members) {
         byGroup(members).forEach((group, silent) -> {
             if (log.read(state -> state.policy(group).outlasts() && silent.containsKey(state.nextInLine(group)))) {
@@ -171,7 +186,7 @@ public class FailoverCoordinator {
     }
 
     /**
-     * Call this for the members that have told this node's monitor that they are disconnected.
+     * Handles members that have told this node's monitor that they are disconnected.
      *
      * @param replaceable gets the incarnations that should lose their lease
      * @return those that the other nodes should know of, because they have work or may get some next
@@ -190,7 +205,7 @@ public class FailoverCoordinator {
         return relevant;
     }
 
-    /** Returns the incarnations of the leader and the next in line. */
+    /** Reacts to a stalled leader or next in line, and returns the incarnations of both. */
     private List<Long> checkLead(GroupKey group, Map<Long, Availability> reported, LongConsumer replaceable) {
         long leader =
                 log.read(state -> state.leader(group).map(Member::incarnation).orElse(0L));
@@ -206,7 +221,10 @@ public class FailoverCoordinator {
         return List.of(leader, next);
     }
 
-    /** Returns the incarnations of all members that have or take shards. */
+    /**
+     * Reports stalled owners as replaceable if an available member has room. Returns the incarnations of all members
+     * that own or accept shards.
+     */
     private List<Long> checkShards(GroupKey group, Map<Long, Availability> reported, LongConsumer replaceable) {
         List<ShardSummary.Taker> takers = log.read(
                         state -> state.shardSummary(group).orElse(ShardSummary.NONE))
@@ -228,7 +246,10 @@ public class FailoverCoordinator {
         return takers.stream().map(taker -> taker.member().incarnation()).toList();
     }
 
-    /** Answers once: with the first available member of the list, or with none when all probes have failed. */
+    /**
+     * Probes the members, and calls back once: with the first available one in the list, or with none if all probes
+     * fail.
+     */
     private void findAvailable(GroupKey group, List<Member> members, Consumer<Optional<Member>> found) {
         List<Member> candidates = new ArrayList<>(members);
         candidates.removeIf(member -> member.revocation() != null || prober.isReported(member));
@@ -261,8 +282,9 @@ public class FailoverCoordinator {
     }
 
     /**
-     * The commands that put the members which this change has passed over at the end of the line. Their agents ask for that
-     * too, but may not while Kubernetes' API server is down. Agents before 0.2.0 can't take a token that they have not asked for.
+     * Returns the commands that put the members which this change has passed over at the end of the line. Their agents
+     * ask for that too, but may not while Kubernetes' API server is down. Agents before 0.2.0 can't take a token that
+     * they have not asked for.
      */
     public static List<Command> newTokenCommands(ViewChange change) {
         return change.amended().stream()

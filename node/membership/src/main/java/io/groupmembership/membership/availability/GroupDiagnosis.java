@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the work of a group is being done, and if not, why. Every group has a leader, but many don't use it. So a
- * problem with the lead is critical only if the group shows that it does.
+ * Decides whether the work of a group is being done, and if not, why. Every group has a leader, but many don't use it.
+ * So a problem with the lead is critical only if the group shows that it does.
  *
  * <p>The state does not record when a problem began, so each has the latest time at which it can have begun.
  *
@@ -42,16 +42,20 @@ public record GroupDiagnosis(
         long nowMillis,
         LongFunction<String> formatTime) {
 
-    /** The key in a member's metadata of the last token with which its work as the leader has failed. */
+    /** The metadata key under which a member reports the last token with which its work as the leader failed. */
     public static final String FAILED_TOKEN = "groupmembership.io/failed-token";
 
     /** How long such a failure is reported after its term has ended. */
     private static final long FAILURE_SHOWN_MILLIS = 300_000;
 
-    /** @param stops whether the work is not being done */
+    /**
+     * The cause of a problem.
+     *
+     * @param stops whether it stops the work
+     */
     private record Cause(String reason, String detail, boolean stops, long sinceMillis) {}
 
-    /** The problem with the lead comes first. */
+    /** Returns the group's problems: first that of the leader, then that of the shards. */
     public List<GroupProblem> problems() {
         Optional<ShardSummary> shards = state.shardSummary(group).filter(ShardSummary::hasShards);
         Optional<GroupProblem> lead = state.leader(group)
@@ -75,7 +79,10 @@ public record GroupDiagnosis(
                         Math.max(cause.sinceMillis, termBeganMillis())));
     }
 
-    /** This is only a warning, because the member may do other work, and the lead may have moved on. */
+    /**
+     * Reports a recent failure of a leader's work. This is only a warning, because the member may do other work, and
+     * the lead may have moved on.
+     */
     private Optional<GroupProblem> ofFailedWork() {
         return state.terms(group).reversed().stream()
                 .takeWhile(term -> term.end() == null || nowMillis - term.end().atMillis() < FAILURE_SHOWN_MILLIS)

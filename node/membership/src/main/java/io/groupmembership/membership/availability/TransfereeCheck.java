@@ -11,19 +11,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells one group's planner whether a member can take work.
+ * Tells a group's planner whether a transferee, the member that is to get the lead or a shard, can take the work.
  *
- * <p>The rule: a member gets work only after it has answered a probe as available. An answer counts until the planner
- * has made its plan, and for a moment longer. A member that has failed, or that its monitor has reported, is unavailable
- * until it passes, so no plan waits for it again. If it stays silent, and its monitor does not report it, only this
- * node's path to it is broken, and it is available. Not thread-safe.
+ * <p>A member gets work only after it has answered a probe as available. An answer is valid until shortly after the
+ * planner has made its plan. A member that has failed a probe, or that its monitor has reported, stays unavailable
+ * until it passes one, so that no plan waits for it again. If it keeps missing probes but its monitor does not report
+ * it, only this node's path to it is broken, and it counts as available. Not thread-safe.
  */
 public class TransfereeCheck {
 
-    /** Less than the time after which a planner tries again. */
+    /** How long an answer stays valid after a plan. It is shorter than the planners' retry delay. */
     private static final long REUSE_NANOS = 500_000_000;
 
-    /** With two intervals, the time in which a dead member is reported, even if its monitor has died too. */
+    /** A dead member is reported within this time plus two intervals, even if its monitor has died too. */
     private static final long TAKEOVER_NANOS = 5_000_000_000L;
 
     public enum Verdict {
@@ -46,14 +46,18 @@ public class TransfereeCheck {
     private final Supplier<GroupPolicy> policy;
     private final Map<Long, Transferee> transferees = new HashMap<>();
 
-    /** @param prober must run the planner again after each answer */
+    /**
+     * Creates the check for one group.
+     *
+     * @param prober must run the planner again after each answer
+     */
     public TransfereeCheck(GroupKey group, AvailabilityProber prober, Supplier<GroupPolicy> policy) {
         this.group = group;
         this.prober = prober;
         this.policy = policy;
     }
 
-    /** Starts a probe if it needs one. */
+    /** Returns what is known about the member, and starts a probe if there is no recent one. */
     public Verdict check(Member member, long nowNanos) {
         Transferee transferee = transferees.get(member.incarnation());
         if (transferee == null) {
@@ -92,13 +96,19 @@ public class TransfereeCheck {
         prober.check(group, member, answer -> transferee.answer = answer);
     }
 
-    /** False if only its monitor vouches for it. The next {@link FailoverCoordinator} might then pass it over. */
+    /**
+     * Returns whether the member itself has answered as available. If only its monitor reaches it, a
+     * {@link FailoverCoordinator} might skip it at the next handover.
+     */
     public boolean hasAnswered(Member member) {
         Transferee transferee = transferees.get(member.incarnation());
         return transferee != null && transferee.answer == Availability.AVAILABLE;
     }
 
-    /** Starts no probe of a member that has never been checked, or has passed. */
+    /**
+     * Returns whether the member is known to be unavailable. This may probe it again, but not if it was never checked,
+     * or has passed and is not reported.
+     */
     public boolean isKnownUnavailable(Member member, long nowNanos) {
         Transferee transferee = transferees.get(member.incarnation());
         if (transferee == null || (transferee.verdict == Verdict.AVAILABLE && !prober.isReported(member))) {
@@ -107,7 +117,10 @@ public class TransfereeCheck {
         return check(member, nowNanos) == Verdict.UNAVAILABLE;
     }
 
-    /** The planner has made its plan, and waits for no answer. Forgets the members that it has not asked about now. */
+    /**
+     * Call this when the planner has made its plan and awaits no answer. Members that the plan did not check are
+     * forgotten.
+     */
     public void onPlanned(long nowNanos) {
         transferees.values().removeIf(transferee -> transferee.checkedNanos != nowNanos);
         for (Transferee transferee : transferees.values()) {

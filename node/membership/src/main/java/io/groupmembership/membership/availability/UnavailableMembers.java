@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The members of the whole cluster that are silent or disconnected now. A monitor asks all other nodes about such a member
- * in each round, but once a second at most. If no question comes for longer, the member has recovered or was removed. A
- * member with three seats counts only while two of them ask. Not thread-safe.
+ * Tracks which members of the whole cluster are silent or disconnected now.
+ *
+ * <p>A monitor sends all other nodes a probe request for such a member in each round, but at most once a second. If the
+ * requests stop, the member has recovered or was removed. A member with three seats counts only while two of its seats
+ * send requests. Not thread-safe.
  */
 public final class UnavailableMembers {
 
@@ -22,9 +24,11 @@ public final class UnavailableMembers {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /**
-     * @param monitor the last node that asked about it
-     * @param rounds for how many rounds in a row that node has asked
-     * @param policy by which it is monitored
+     * What is known about one unavailable member.
+     *
+     * @param monitor the last node that reported it
+     * @param rounds for how many consecutive rounds that node has reported it
+     * @param policy the policy by which it is monitored
      * @param availability silent, unless it has told this node that it is disconnected
      * @param sinceNanos the start of the first round that was reported
      */
@@ -43,7 +47,7 @@ public final class UnavailableMembers {
                 .thenComparing(one -> one.member().memberId());
     }
 
-    /** The questions of one node, which holds this many seats of the member. */
+    /** A node that reports the member: how many of its seats it holds, and the period that its reports cover. */
     private record Reporter(int seats, long sinceNanos, long untilNanos) {}
 
     private static final class Entry {
@@ -68,7 +72,7 @@ public final class UnavailableMembers {
 
     private final Map<Long, Entry> entries = new HashMap<>();
 
-    /** Records a monitor's questions. */
+    /** Records the members that a monitor wants probed. */
     public void onProbeRequests(PeerMessage.ProbeRequests message, MembershipState state, long nowNanos) {
         if (entries.size() + message.requests().size() > MAX_ENTRIES) {
             dropExpired(state, nowNanos);
@@ -91,7 +95,7 @@ public final class UnavailableMembers {
             entry = new Entry(new Report(request, nodeId, 0, policy, Availability.SILENT, beganNanos));
             entries.put(request.incarnation(), entry);
         }
-        // the additional second allows for a question in transit and a late monitor
+        // the additional second allows for a request in transit and a late monitor
         entry.untilNanos = nowNanos + periodNanos + SECOND_NANOS;
         entry.seatsNeeded = member.hasSeats() ? 2 : 1;
         Reporter before = entry.reporters.get(nodeId);
@@ -104,7 +108,10 @@ public final class UnavailableMembers {
         entry.report = new Report(request, nodeId, rounds, policy, availability, entry.report.sinceNanos);
     }
 
-    /** How many seats of a member with three a node holds. A node that holds one need not probe it for the others. */
+    /**
+     * Returns how many of a member's three seats a node holds, or 0 if the member has one monitor. A node that holds a
+     * seat need not probe the member for the others.
+     */
     public static int seatsOf(String nodeId, Member member, MembershipState state) {
         return state.node(nodeId)
                 .filter(_ -> member.hasSeats())
@@ -112,7 +119,7 @@ public final class UnavailableMembers {
                 .orElse(0);
     }
 
-    /** Records what a member has told this node. */
+    /** Records a member's answer to a probe from this node. */
     public void onAnswer(long incarnation, Availability availability) {
         Entry entry = entries.get(incarnation);
         if (entry != null && availability.isDisconnected()) {
@@ -128,7 +135,7 @@ public final class UnavailableMembers {
         return entry != null && entry.isActive(nowNanos);
     }
 
-    /** The reports that count now, in no particular order. */
+    /** Returns the current reports, in no particular order, and drops expired ones. */
     public List<Report> all(MembershipState state, long nowNanos) {
         dropExpired(state, nowNanos);
         return entries.values().stream()

@@ -5,12 +5,12 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * The extra pings that tell an idle member at once that its state has changed, because its agent may have no stream.
+ * Sends extra pings that tell an idle member at once that its state has changed, because its agent may have no stream.
  *
- * <p>The rule: the ping is repeated after 50 ms, and then after twice the time, up to 4 s. That ends with an ack,
- * with the next change, or after a second, because the pings of the rounds say the same. But a member that is removed for
- * its silence gets no more rounds. So a silent member's pings go on for all of two minutes, and it joins again as soon as its
- * network is back. An unanswered extra ping never counts against the member.
+ * <p>The ping is repeated after 50 ms, and the delay then doubles up to 4 s. That ends with an ack, with the next
+ * change, or after a second, because the pings of the rounds carry the same information. But a member that is removed
+ * for its silence gets no more rounds. So a silent member's pings go on for a full two minutes, and it joins again as
+ * soon as its network is back. An unanswered extra ping never counts against the member.
  */
 public final class ChangeNotification {
     private static final long FIRST_DELAY_NANOS = 50_000_000;
@@ -34,7 +34,7 @@ public final class ChangeNotification {
     }
 
     /**
-     * Returns the time of the next call; empty if the notice has ended.
+     * Sends the next ping if one is still needed. Returns when to call again, or empty if the notification has ended.
      *
      * @param ping sends a ping with this sequence
      */

@@ -5,29 +5,29 @@ import io.groupmembership.protocol.lease.Drift;
 import java.util.Optional;
 
 /**
- * The times for a whole cluster, in milliseconds.
+ * The timing settings of a whole cluster, in milliseconds.
  *
- * @param nodeLeaseMillis A: how long a node may confirm members after the cluster last confirmed the node
+ * @param nodeLeaseMillis how long a node may confirm members after the cluster last confirmed the node
  * @param tickMillis the time between two beats of a node, and between two ticks
  * @param nodeTimeoutMillis how long a node may be without a beat before it is declared down
  * @param drift the largest difference between the rates of two clocks
  */
 public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTimeoutMillis, Drift drift) {
     /**
-     * A, which must be the same on all nodes: if one node waited for less time than another one confirms, it would
-     * remove members that still believe in their membership.
+     * The node lease, which must be the same on all nodes: if one node waited for less time than another one confirms,
+     * it would remove members that still believe in their membership.
      */
     public static final long NODE_LEASE_MILLIS = 4_000;
 
     public static final ClusterTiming DEFAULT = new ClusterTiming(NODE_LEASE_MILLIS, 500, 2_000, Drift.BOUND);
 
-    /** For groups with an interval of one second. */
+    /** The timing for groups with an interval of one second. */
     public static final ClusterTiming FAST = new ClusterTiming(NODE_LEASE_MILLIS, 250, 1_000, Drift.BOUND);
 
     /** The longest expected time without a leader, including the time to commit an entry. */
     static final long ELECTION_MILLIS = 1_200;
 
-    /** The longest election that was measured, until the next write. */
+    /** The longest measured election, counted until the next write. */
     private static final long SLOW_ELECTION_MILLIS = 2_000;
 
     /** With fewer misses, a single late round would fence a member, however many seats it has. */
@@ -37,6 +37,8 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
+     * Validates the timing.
+     *
      * @throws IllegalArgumentException if one lost beat could count as a death, or if a healthy node would lose its
      *     lease during an election
      */
@@ -63,7 +65,10 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
         return nodeTimeoutMillis * NANOS_PER_MILLI;
     }
 
-    /** One seat is enough if its lease outlasts the death of its node, even of the Raft leader. */
+    /**
+     * Returns how many seats a policy needs. One is enough if a member's lease survives the death of its monitor, even
+     * if that is the Raft leader.
+     */
     public GroupPolicy.Seats seatsFor(GroupPolicy policy) {
         long slackMillis = slackMillis(policy);
         if (slackMillis > SLOW_ELECTION_MILLIS || policy.misses() < MIN_MISSES_FOR_SEATS) {
@@ -93,7 +98,8 @@ public record ClusterTiming(long nodeLeaseMillis, long tickMillis, long nodeTime
     }
 
     /**
-     * The time that the next monitor has for its first ping before members are fenced; not positive if they always are.
+     * Returns the time that the next monitor has for its first ping before members are fenced; not positive if they
+     * always are.
      */
     private long slackMillis(GroupPolicy policy) {
         return drift.held(policy.leaseMillis()) - policy.intervalMillis() - monitorReplacementMillis();

@@ -3,11 +3,11 @@ package io.groupmembership.membership.detection;
 import io.groupmembership.protocol.heartbeat.Availability;
 
 /**
- * A run of acks in which a member says that it can't use the nodes' API.
+ * Tracks consecutive acks in which a member reports that it can't use the nodes' API.
  *
- * <p>The rule: its monitor reports this once it has heard it for nine seconds. By then an agent has tried again after
- * any outage, and other agents have noticed the same fault. If the node then finds a member that could do this one's
- * work, the acks of a stalled member don't count for a while. So its lease runs out, unless it recovers first.
+ * <p>The monitor reports the member once this has lasted nine seconds. By then an agent has tried again after any
+ * outage, and other agents have noticed the same fault. If the node then finds a member that could do this one's work,
+ * the acks of a stalled member don't count for a while. So its lease runs out, unless it recovers first.
  */
 final class DisconnectionTracker {
 
@@ -22,7 +22,7 @@ final class DisconnectionTracker {
         replaceableUntilNanos = nowNanos;
     }
 
-    /** Returns whether to report the member now. */
+    /** Records such an ack, and returns whether to report the member now. */
     boolean onAck(Availability availability, long periodNanos, long nowNanos) {
         isStalled = availability.isStalled();
         if (nowNanos - reportDueNanos < 0) {
@@ -32,7 +32,9 @@ final class DisconnectionTracker {
         return true;
     }
 
-    /** This holds until the outcome of the next report is overdue. */
+    /**
+     * Records that another member could do the work. The mark expires when the result of the next report is overdue.
+     */
     void markReplaceable(long periodNanos, long nowNanos) {
         replaceableUntilNanos = nowNanos + periodNanos * 3 / 2;
     }

@@ -3,14 +3,14 @@ package io.groupmembership.membership.detection;
 import java.util.LinkedHashMap;
 
 /**
- * When the own state of members has last changed. Heartbeats carry that position, so that an agent notices a stream that
- * has missed the change.
+ * Records the log position at which each member's own state last changed. Heartbeats carry that position, so that an
+ * agent notices if its stream has missed the change.
  *
- * <p>A node keeps this for all members, because it may become their monitor. It keeps only the latest changes: an
- * agent that has missed an earlier one notices that by its stream's silence. Not thread-safe.
+ * <p>A node records this for all members, because it may become their monitor. It keeps only the latest changes. An
+ * agent that has missed an earlier one notices that its stream is silent. Not thread-safe.
  */
 public final class LastChangeIndex {
-    /** Not later than any state of a member. Older nodes send 0. */
+    /** The position if no change is recorded. No state of a member is older than this. Older nodes send 0. */
     public static final long NONE = 1;
 
     static final int MAX_MEMBERS = 16_384;

@@ -11,24 +11,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * What the Raft leader proposes about nodes and members, during one term. It has one round of each kind under way at a
- * time, so that a slow log does not get the same members twice. Also, Ratis checks whether its leader still has a
- * majority only while nothing new is added to the log.
+ * Proposes the Raft leader's decisions about nodes and members, during one term.
  *
- * <p>Not thread-safe.
+ * <p>At most one round of proposals of each kind is in flight, so that a slow log does not get the same members twice.
+ * Also, Ratis checks whether its leader still has a majority only while nothing is appended. Not thread-safe.
  */
 public final class LeaderProposer {
-    /** The replicated log. Each proposal returns how to tell that it is committed or has failed. */
+    /** The replicated log. Each proposal returns a supplier that becomes true once it is committed or has failed. */
     public interface Log {
         <T> T read(Function<MembershipState, T> reader);
 
-        /** For this term only: the leader's findings are not passed on to the next leader. */
+        /** Proposes commands about nodes in this term only. They are not forwarded to the next leader. */
         BooleanSupplier proposeAboutNodes(List<Command> commands);
 
-        /** Likewise, about members with three seats. */
+        /** Proposes commands about members with three seats, also in this term only. */
         BooleanSupplier proposeAboutSeats(List<Command> commands);
 
-        /** If a removal is lost, its members are suspected again. */
+        /** Proposes removals. If a removal is lost, its members are suspected again. */
         BooleanSupplier remove(List<Command.Removal> targets);
     }
 
@@ -60,7 +59,10 @@ public final class LeaderProposer {
         votes.onReport(report, nowNanos);
     }
 
-    /** Call this after votes, in each turn, and when the last round about seats is done. */
+    /**
+     * Proposes the revocations and removals that the seats have voted for. Call this after new votes, with each
+     * {@link #tick}, and when the previous such proposal is done.
+     */
     public void countVotes(boolean mayPropose, long nowNanos) {
         votes.tick(nowNanos);
         if (mayPropose && seatsDone.getAsBoolean()) {
@@ -71,7 +73,10 @@ public final class LeaderProposer {
         }
     }
 
-    /** Returns false if the last turn's proposals are still under way. */
+    /**
+     * Proposes the beats, node failures and removals that are due. Returns false if the previous proposals about nodes
+     * are still in flight.
+     */
     public boolean tick(long commitIndex, long nowNanos) {
         if (!nodesDone.getAsBoolean()) {
             return false;

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** The other live nodes, which may take over a member, and their findings about it. */
+/** The other live nodes, which may take over a member. Only their probe results count. */
 final class LivePeers {
     private final String nodeId;
     private final TreeSet<String> others = new TreeSet<>();
@@ -13,7 +13,11 @@ final class LivePeers {
         this.nodeId = nodeId;
     }
 
-    /** @param live all live nodes, with or without this one */
+    /**
+     * Replaces the set of nodes.
+     *
+     * @param live all live nodes, with or without this one
+     */
     void set(Collection<String> live) {
         others.clear();
         others.addAll(live);
@@ -24,12 +28,12 @@ final class LivePeers {
         return others.isEmpty();
     }
 
-    /** The first of them that reported to have reached the member. */
+    /** Returns the first live peer that has reached the member. */
     Optional<String> firstToReach(PeerProbeResults results) {
         return results.reachedBy(others);
     }
 
-    /** Whether all of them tried and failed to reach the member. */
+    /** Returns whether all live peers tried and failed to reach the member. */
     boolean allFailed(PeerProbeResults results) {
         return others.stream().allMatch(results::failed);
     }

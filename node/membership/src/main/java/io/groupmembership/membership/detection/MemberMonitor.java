@@ -12,15 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seat of a member in one assignment epoch, as its monitor sees it.
+ * Monitors one member from one seat, for one assignment epoch.
  *
- * <p>The rule. A watch pings as in {@link PingRounds}: at once, so that a new member, or one whose monitor has died,
- * does not have to wait for its lease, and then every interval. A member without an agent waits for no lease, so it
- * gets its first ping in its first round: a thousand joins don't cause a thousand connections at once. The member is
+ * <p>The monitor pings as described in {@link PingRounds}: at once, so that a new member, or one whose monitor has
+ * died, does not have to wait for its lease, and then every interval. A member without an agent waits for no lease, so
+ * it gets its first ping in its first round: a thousand joins don't cause a thousand connections at once. The member is
  * suspected when its lease has expired, the last ack is as old as the policy requires, and every round in between was
  * missed.
  *
- * <p>An ack is confirmed at once, if the monitor holds a node lease and has not promised to stop confirming.
+ * <p>An ack is confirmed at once, if the monitor holds a node lease and has not stopped confirming because of a
+ * suspicion or a revocation.
  *
  * <p>An answer to a ping does not count if it takes so long that the confirmations can't keep the member's lease alive.
  * Otherwise a member behind a slow link would be fenced for good, and yet keep its lead and its shards. It does count
@@ -30,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  * numbers. Not thread-safe.
  */
 public class MemberMonitor {
-    /** The time after which a suspicion is repeated if its outcome was not applied. */
+    /** The delay after which a suspicion is sent again if no removal was applied. */
     static final long RETRY_NANOS = 1_000_000_000;
 
-    /** The additional leases for which a monitor waits if it may be at fault itself. */
+    /** How many more leases a monitor waits if it may be at fault itself. */
     private static final int EXTRA_LEASES = 2;
 
     private static final long NANOS_PER_MICRO = 1_000;
 
-    /** The actions that a turn requests, as bits. */
+    /** This and the next two are the bits that {@link #tick} returns. */
     static final int PING = 1;
 
     static final int ROUND_MISSED = 2;
@@ -58,7 +59,7 @@ public class MemberMonitor {
     private long sequence;
     private long ackSequence;
 
-    /** The ping of the last ack that counted. */
+    /** The sequence of the ping that the last accepted ack answered. */
     private long answeredSequence;
 
     /** How long the last ack took, if that was too long; otherwise 0. */
@@ -73,7 +74,11 @@ public class MemberMonitor {
     private boolean retracted;
     private @Nullable DisconnectionTracker disconnection;
 
-    /** @param firstNanos the start of the first round */
+    /**
+     * Starts to monitor a member.
+     *
+     * @param firstNanos the start of the first round
+     */
     public MemberMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
         this.member = member;
         this.lease = lease;
@@ -91,7 +96,7 @@ public class MemberMonitor {
 
     // ---- the member
 
-    /** The member as it was when the watch began; its policy and its revocation may have changed since. */
+    /** Returns the member as it was when monitoring began. Its policy and its revocation may have changed since. */
     public MonitoredMember member() {
         return member;
     }
@@ -108,7 +113,7 @@ public class MemberMonitor {
         return member.seat();
     }
 
-    /** Whether the member has two more seats. */
+    /** Returns whether the member has two more seats. */
     public final boolean isOneOfThree() {
         return member.seat() != SeatHeartbeats.ONLY_SEAT;
     }
@@ -117,7 +122,7 @@ public class MemberMonitor {
         return policy;
     }
 
-    /** All seats of the member as they are now; empty if it has one monitor. */
+    /** Returns all seats of the member as they are now; empty if it has one monitor. */
     List<Member.Seat> seats() {
         return seats;
     }
@@ -126,7 +131,7 @@ public class MemberMonitor {
         seats = newSeats;
     }
 
-    /** The fingerprint of the member's own state as it is now. */
+    /** Returns the fingerprint of the member's own state as it is now. */
     public long fingerprint() {
         return fingerprint;
     }
@@ -143,17 +148,17 @@ public class MemberMonitor {
         return rounds.intervalNanos();
     }
 
-    /** The time between the pings of a round. */
+    /** Returns the time between the pings of a round. */
     public long pingSpacingNanos() {
         return rounds.pingSpacingNanos();
     }
 
-    /** The time of its next turn. */
+    /** Returns when the next tick is due. */
     public long dueNanos() {
         return dueNanos;
     }
 
-    /** The number of consecutive missed rounds. */
+    /** Returns the number of consecutive missed rounds. */
     public int missedRounds() {
         return rounds.missedRounds();
     }
@@ -162,24 +167,24 @@ public class MemberMonitor {
         return heard;
     }
 
-    /** The time of the last ack, or the start of the watch if there was none. */
+    /** Returns the time of the last ack, or the start of monitoring if there was none. */
     long lastAckNanos() {
         return heard ? ackNanos : begunNanos;
     }
 
-    /** The time since the lease expired; negative while it runs. */
+    /** Returns the time since the lease expired; negative while it runs. */
     long nanosSinceLeaseEnd(long nowNanos) {
         return nowNanos - lease.endNanos(begunNanos);
     }
 
-    /** Applies to further confirmations; granted leases don't change. */
+    /** Sets the policy for future confirmations. Leases that were already granted don't change. */
     void setPolicy(GroupPolicy newPolicy) {
         policy = newPolicy.forMember(member.member().spec());
         rounds.setPolicy(policy);
         leaseNanos = rounds.intervalNanos() * policy.misses();
     }
 
-    // ---- turns
+    // ---- timer
 
     /**
      * Handles the steps that are due.
@@ -200,7 +205,7 @@ public class MemberMonitor {
         return dueActions;
     }
 
-    /** Called while this node may not ping; see {@link PingRounds#idle}. */
+    /** Replaces {@link #tick} while this node may not ping; see {@link PingRounds#idle}. */
     void idle(long nowNanos) {
         disconnection = null;
         if (nowNanos - dueNanos >= 0) {
@@ -222,7 +227,7 @@ public class MemberMonitor {
         return one - other < 0 ? one : other;
     }
 
-    /** The time at which silence, or a revocation, ends the membership. */
+    /** Returns the time at which silence, or a revocation, ends the membership. */
     private long expiryNanos() {
         long endNanos = lease.endNanos(begunNanos);
         if (revoked) {
@@ -232,22 +237,22 @@ public class MemberMonitor {
         return endNanos - silentNanos > 0 ? endNanos : silentNanos;
     }
 
-    /** Whether silence has lasted {@value #EXTRA_LEASES} leases longer than required. */
+    /** Returns whether silence has lasted {@value #EXTRA_LEASES} leases longer than required. */
     boolean isLongExpired(long nowNanos) {
         return nowNanos - expiryNanos() >= EXTRA_LEASES * leaseNanos;
     }
 
-    /** Whether this monitor was on time for enough of the missed rounds. */
+    /** Returns whether this monitor was on time for enough of the missed rounds. */
     boolean provesSilence() {
         return rounds.provesSilence();
     }
 
-    /** The number of missed rounds that prove silence. */
+    /** Returns the number of missed rounds that prove silence. */
     int requiredMissedRounds() {
         return rounds.requiredMissedRounds();
     }
 
-    /** Whether the member itself knows when its lease is over. */
+    /** Returns whether the member itself knows when its lease is over. */
     boolean hasLease() {
         return hasLease(member);
     }
@@ -266,30 +271,33 @@ public class MemberMonitor {
         rounds.onSendFailed();
     }
 
-    /** The sequence of a ping that is sent now: the age of the watch in microseconds, so an ack tells its ping's time. */
+    /**
+     * Allocates the sequence for a ping that is sent now. It is this object's age in microseconds, so an ack shows when
+     * its ping was sent.
+     */
     public long pingSequence(long nowNanos) {
         sequence = Math.max(sequence + 1, (nowNanos - begunNanos) / NANOS_PER_MICRO);
         return sequence;
     }
 
-    /** Whether the member has answered this ping or a later one. */
+    /** Returns whether the member has answered this ping or a later one. */
     boolean hasAnswered(long pingSequence) {
         return answeredSequence >= pingSequence;
     }
 
-    /** The sequence of the next confirmation. */
+    /** Allocates the sequence for the next confirmation. */
     public long nextSequence() {
         return ++sequence;
     }
 
-    /** Whether the present ping is a repetition. */
+    /** Returns whether the latest ping was a retry within its round. */
     boolean isRetry() {
         return rounds.isRetry();
     }
 
     // ---- acks
 
-    /** Takes what an authentic ack says about the member. Returns whether to report that it is disconnected. */
+    /** Records the availability in an authenticated ack. Returns whether to report the member as disconnected. */
     boolean onAvailability(Availability availability, int ackEpoch, long newAckSequence, long nowNanos) {
         if (isStale(ackEpoch, newAckSequence)) {
             return false;
@@ -304,7 +312,7 @@ public class MemberMonitor {
         return disconnection.onAck(availability, reportPeriodNanos(), nowNanos);
     }
 
-    /** The time between two questions to the other nodes about this member. */
+    /** Returns the time between two reports to the other nodes about this member. */
     long reportPeriodNanos() {
         return Math.max(intervalNanos(), RETRY_NANOS);
     }
@@ -315,7 +323,7 @@ public class MemberMonitor {
         }
     }
 
-    /** Whether the member is losing its lease because it is stalled: see {@link DisconnectionTracker}. */
+    /** Returns whether the member is losing its lease because it is stalled: see {@link DisconnectionTracker}. */
     boolean ignoresAcks(long nowNanos) {
         return disconnection != null && disconnection.ignoresAcks(nowNanos);
     }
@@ -324,7 +332,10 @@ public class MemberMonitor {
         return ackEpoch != epoch() || newAckSequence <= ackSequence;
     }
 
-    /** Accepts an authentic ack; false if it is of another epoch, not newer than an earlier one, too slow, or ignored. */
+    /**
+     * Accepts an authenticated ack. Returns false if it belongs to another epoch, is not newer than an earlier one, is
+     * too slow, or is ignored.
+     */
     boolean acceptAck(int ackEpoch, long newAckSequence, long pingSequence, long nowNanos) {
         if (isStale(ackEpoch, newAckSequence) || ignoresAcks(nowNanos)) {
             return false;
@@ -342,7 +353,9 @@ public class MemberMonitor {
         return true;
     }
 
-    /** The round trip of this ping, if it is too long; otherwise 0. A repeated ack counts if the first one did. */
+    /**
+     * Returns the round trip of this ping, if it is too long; otherwise 0. A repeated ack counts if the first one did.
+     */
     private long slowRoundTripNanos(long pingSequence, long nowNanos) {
         if (pingSequence <= 0 || pingSequence > sequence || pingSequence == answeredSequence) {
             return 0;
@@ -354,7 +367,7 @@ public class MemberMonitor {
         return tripNanos > longestNanos && rounds.wasOnTimeSince(sentNanos + NANOS_PER_MICRO, nowNanos) ? tripNanos : 0;
     }
 
-    /** How long the last ack took, if it was too slow to count; otherwise 0. */
+    /** Returns how long the last ack took, if it was too slow to count; otherwise 0. */
     long slowRoundTripNanos() {
         return slowRoundTripNanos;
     }
@@ -363,13 +376,13 @@ public class MemberMonitor {
      * Extends the lease by an accepted ack.
      *
      * @param mayConfirm whether this node holds a lease of its own
-     * @return L if the ack must be confirmed, otherwise 0
+     * @return the lease in nanoseconds if the ack must be confirmed, otherwise 0
      */
     long grant(long nowNanos, boolean mayConfirm) {
         return lease.acked(nowNanos, leaseNanos) && mayConfirm ? leaseNanos : 0;
     }
 
-    // ---- the end
+    // ---- suspicion and revocation
 
     /** Stops confirming until there is a new epoch. */
     void suspect(long nowNanos) {
@@ -398,12 +411,12 @@ public class MemberMonitor {
         return revoked;
     }
 
-    /** Crashed, or the reason for its revocation. */
+    /** Returns the reason for the member's removal: that of its revocation, or else {@code CRASHED}. */
     public LeaveReason reason() {
         return reason;
     }
 
-    /** The member answered after it had been suspected. */
+    /** Starts to withdraw the suspicion, because the member has answered after all. */
     void retract(long nowNanos) {
         retracted = true;
         dueNanos = nowNanos;

@@ -12,8 +12,8 @@ import java.util.SequencedMap;
  * Moves members away from a monitor on their own machine. If that machine were lost, their next monitor would have to
  * wait a whole lease more, and they would leave in a view of their own.
  *
- * <p>The rule: once such a member answers, its monitor hands it to a live node on another machine. If it comes back
- * within ten minutes it stays, because the other node may not reach it. Not thread-safe.
+ * <p>Once such a member answers, its monitor hands it to a live node on another machine. If it comes back within ten
+ * minutes it stays, because the other node may not reach it. Not thread-safe.
  */
 final class MonitorAntiAffinity {
     private static final long COOLDOWN_NANOS = 600_000_000_000L;
@@ -30,7 +30,11 @@ final class MonitorAntiAffinity {
         this.nodeId = nodeId;
     }
 
-    /** @param live all live nodes, with or without this one */
+    /**
+     * Finds this node's machine, and the nodes on other machines.
+     *
+     * @param live all live nodes, with or without this one
+     */
     void setLiveNodes(List<NodeRecord> live) {
         own = live.stream()
                 .filter(node -> node.nodeId().equals(nodeId))
@@ -49,7 +53,7 @@ final class MonitorAntiAffinity {
         return Machine.ofBootId(node.bootId());
     }
 
-    /** The node that should take over a member that has just answered. */
+    /** Returns the node that should take over a member that has just answered. */
     Optional<String> chooseOtherMonitor(MemberMonitor monitor, long nowNanos) {
         if (elsewhere.isEmpty() || !monitor.member().member().spec().machine().equals(own)) {
             return Optional.empty();

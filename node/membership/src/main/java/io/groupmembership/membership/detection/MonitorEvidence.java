@@ -11,14 +11,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A monitor's evidence for a suspicion: its own attempts, the findings of other nodes, and its own condition.
+ * Builds the evidence for a suspicion from the monitor's own pings, the probes of other nodes, and the monitor's
+ * health.
  *
- * @param nodeId of the monitor
+ * @param nodeId the monitoring node
  * @param monitored the number of members that it monitors
  * @param silent how many of these missed their last round
  */
 record MonitorEvidence(String nodeId, int monitored, int silent) {
-    /** @param health more figures about the monitor */
+    /**
+     * Returns the evidence against one member.
+     *
+     * @param health more figures about the monitor
+     */
     Evidence of(MemberMonitor monitor, long nowNanos, Map<String, Long> health) {
         Map<String, Long> figures = new TreeMap<>(health);
         figures.put("membersMonitored", (long) monitored);

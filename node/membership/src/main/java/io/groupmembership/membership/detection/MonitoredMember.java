@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy the group's policy, of which only the part for this member is kept
  * @param view the number of the group's view, which pings carry
  * @param seat a seat that the node holds
- * @param fingerprint of its own state, which pings carry
+ * @param fingerprint the fingerprint of the member's own state, which pings carry
  */
 public record MonitoredMember(
         GroupKey group, Member member, GroupPolicy policy, long view, int seat, long fingerprint) {
@@ -26,12 +26,12 @@ public record MonitoredMember(
         this(group, member, policy, view, seat, OwnState.NEEDS_STREAM);
     }
 
-    /** For a member with one monitor, or a probe. */
+    /** Describes a member with one monitor, or the target of a probe. */
     public MonitoredMember(GroupKey group, Member member, GroupPolicy policy, long view) {
         this(group, member, policy, view, SeatHeartbeats.ONLY_SEAT);
     }
 
-    /** With the first seat of the node in this slot, which must hold one. */
+    /** Describes the member at the first seat of the node in this slot. The node must hold a seat. */
     public static MonitoredMember forSlot(int slot, GroupKey group, Member member, GroupPolicy policy, long view) {
         for (int seat : member.seatNumbers()) {
             if (member.seat(seat).slot() == slot) {
@@ -41,7 +41,7 @@ public record MonitoredMember(
         throw new IllegalArgumentException("the node in slot " + slot + " does not monitor " + member.spec());
     }
 
-    /** The same member at another seat; null unless the same node holds that seat. */
+    /** Returns the same member at another seat; null unless the same node holds that seat. */
     public @Nullable MonitoredMember atSeat(int otherSeat) {
         if (otherSeat == seat) {
             return this;
@@ -63,7 +63,7 @@ public record MonitoredMember(
         return member.incarnation();
     }
 
-    /** The epoch of the seat. */
+    /** Returns the epoch of the seat. */
     public int assignmentEpoch() {
         return seat == SeatHeartbeats.ONLY_SEAT
                 ? member.assignmentEpoch()
@@ -74,7 +74,7 @@ public record MonitoredMember(
         return member.spec().mode();
     }
 
-    /** host:port, or host:port/path for http; host is a DNS name or an IP address, IPv6 in brackets. */
+    /** Returns host:port, or host:port/path for http; host is a DNS name or an IP address, IPv6 in brackets. */
     public String heartbeatAddress() {
         return member.spec().heartbeatAddress();
     }

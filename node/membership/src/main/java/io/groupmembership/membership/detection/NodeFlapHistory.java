@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * When each node came back, as seen in the replicated state. Every node tracks this, so that a new leader recognizes a
- * node that keeps restarting. Not thread-safe.
+ * Records when each node came back, as seen in the replicated state. Every node tracks this, so that a new leader
+ * recognizes a node that keeps restarting. Not thread-safe.
  */
 public final class NodeFlapHistory {
     /** A period in which a node is live, and the times of its last two returns. */
@@ -16,7 +16,10 @@ public final class NodeFlapHistory {
 
     private final Map<String, LivePeriod> periods = new HashMap<>();
 
-    /** Call this regularly, but not while the state catches up: old returns would look recent. */
+    /**
+     * Records the nodes that have come back. Call this regularly, but not while the state catches up: old returns would
+     * look recent.
+     */
     public void observe(List<NodeRecord> nodes, long nowNanos) {
         for (NodeRecord node : nodes) {
             if (node.live() && node.bootId() != 0) {
@@ -38,7 +41,7 @@ public final class NodeFlapHistory {
         }
     }
 
-    /** Whether a node has come back twice in the period that ends now. */
+    /** Returns whether a node has come back twice in the period that ends now. */
     boolean hasReturnedTwiceWithin(String nodeId, long periodNanos, long nowNanos) {
         LivePeriod period = periods.get(nodeId);
         return period != null

@@ -13,16 +13,16 @@ import java.util.function.LongSupplier;
 /**
  * Tracks which nodes are alive, from the beats that the leader receives.
  *
- * <p>The rule. A beat counts if its node is in the configuration and has applied everything that was committed a node
- * timeout ago: a node that no longer receives the log would act on an old state. Valid beats are added to the next
- * tick. A live node without a valid beat for the node timeout is declared down. This is safe even if the node still
- * works, because a new monitor of its members waits until the node's lease has expired.
+ * <p>A beat counts if its node is in the configuration and has applied everything that was committed a node timeout
+ * ago: a node that no longer receives the log would act on an old state. Valid beats are added to the next tick. A live
+ * node without a valid beat for the node timeout is declared down. This is safe even if the node still works, because a
+ * new monitor of its members waits until the node's lease has expired.
  *
  * <p>Each return of a node moves members to it, and a new monitor has to wait before it may suspect anyone. So if a
  * node returns again soon after its last return, its beats only count once it has been heard without a break for as
  * long as a takeover and a removal take. They count at once if the other live nodes are not a majority.
  *
- * <p>A leader that is new, or was paused, has heard nothing yet: all times count from then on. But it knows which nodes
+ * <p>A leader that is new, or was paused, has heard nothing yet: all timeouts start again. But it knows which nodes
  * keep returning ({@link NodeFlapHistory}). It forgives one return under earlier leaders, as in a rolling restart, and
  * makes a node wait after two. Not thread-safe.
  */
@@ -40,7 +40,7 @@ public class NodeLiveness {
     /** A period in which a node's process was heard without a break. */
     private record BeatStreak(long bootId, long sinceNanos, long lastNanos) {}
 
-    /** The last return of a node, and the period that led to it. */
+    /** When a node last came back, and when the streak of beats began that allowed it to. */
     private record Return(long streakSinceNanos, long atNanos) {}
 
     private final ClusterTiming timing;
@@ -86,7 +86,7 @@ public class NodeLiveness {
      * Returns the commands to propose now.
      *
      * @param commitIndex the leader's commit index
-     * @param longestLeaseMillis the longest L of all groups; computed only if a node returns, because it visits all
+     * @param longestLeaseMillis the longest lease of all groups; computed only if a node returns, because it visits all
      *     groups
      */
     public List<Command> tick(

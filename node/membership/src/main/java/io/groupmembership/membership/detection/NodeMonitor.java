@@ -22,24 +22,24 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node does for the members that it monitors. It gets the changes of the replicated state and the messages
- * from the network, and decides what to send.
+ * Monitors all members that are assigned to one node. It gets the changes of the replicated state and the messages from
+ * the network, and decides what to send.
  *
  * <p>The rules beyond those of a single {@link MemberMonitor}:
  *
  * <ul>
  *   <li>Without a lease of its own, the node does not ping, confirm or suspect, because other nodes may have taken over
  *       its members.
- *   <li>If it begins to watch a member in an epoch that is not its first, or after it installed a snapshot, another
+ *   <li>If it begins to monitor a member in an epoch that is not its first, or after it installed a snapshot, another
  *       node may have confirmed the member until now. Silence does not count against it before that lease has surely
  *       expired.
  *   <li>On a missed round, the other nodes are asked to probe the member. If one of them reaches it, and this node's
  *       next ping is not answered either, that node becomes the monitor.
- *   <li>A node that doubts itself, because it was late or because of {@link SilentMemberSet}, suspects only members that
- *       every other live node has failed to reach, or that have been silent for three leases. The same applies to
- *       members that can't be fenced.
- *   <li>A suspicion is a promise to stop confirming. It is repeated until its outcome is applied, and can only be
- *       withdrawn by committing a new epoch.
+ *   <li>A node that may be at fault itself, because it was late or because of {@link SilentMemberSet}, suspects only
+ *       members that every other live node has failed to reach, or that have been silent for three leases. The same
+ *       applies to members that can't be fenced.
+ *   <li>A node stops confirming a member that it suspects. The suspicion is resent until its outcome is applied, and
+ *       can only be withdrawn by committing a new epoch.
  *   <li>A member on this node's machine goes to another node: see {@link MonitorAntiAffinity}.
  *   <li>A member that answers, but can't do its work, may lose its lease: see {@link DisconnectionTracker}.
  *   <li>An idle member hears of a change of its state at once: see {@link ChangeNotification}.
@@ -55,7 +55,7 @@ public class NodeMonitor {
     public interface LeaseFactory {
         LeaseFactory DEFAULT = new LeaseFactory() {};
 
-        /** For a member that no node can have confirmed yet. */
+        /** Creates the lease of a member that no node can have confirmed yet. */
         default GrantedLease fresh() {
             return new GrantedLease();
         }
@@ -73,7 +73,10 @@ public class NodeMonitor {
         }
     }
 
-    /** The result of {@link #onAck} for an ack that does not count: of another epoch, overtaken or too slow. */
+    /**
+     * The result of {@link #onAck} for an ack that does not count, because it has another epoch, is out of order or is
+     * too slow.
+     */
     public static final long IGNORED = -1;
 
     private final String nodeId;
@@ -91,7 +94,11 @@ public class NodeMonitor {
     private final MonitorAntiAffinity antiAffinity;
     private int singleSeatCount;
 
-    /** @param phase a random time of less than the interval, in nanoseconds, until the first round */
+    /**
+     * Creates the monitor of one node.
+     *
+     * @param phase a random time of less than the interval, in nanoseconds, until the first round
+     */
     public NodeMonitor(
             String nodeId,
             ClusterTiming timing,
@@ -111,12 +118,12 @@ public class NodeMonitor {
 
     // ---- this node's own lease
 
-    /** Records the number that is sent to the leader with this node's beat. */
+    /** Records the nonce of a beat that this node sends to the leader. */
     public void onBeatSent(long nonce, long nowNanos) {
         nodeLease.make(nonce, nowNanos);
     }
 
-    /** A beat of this node was applied. */
+    /** Renews this node's lease, because one of its beats was applied. */
     public void onBeatApplied(long nonce) {
         nodeLease.applied(nonce);
     }
@@ -127,7 +134,11 @@ public class NodeMonitor {
 
     // ---- changes of the state
 
-    /** @param live all live nodes, with or without this one */
+    /**
+     * Updates the known live nodes.
+     *
+     * @param live all live nodes, with or without this one
+     */
     public void setNodes(List<NodeRecord> live) {
         peers.set(live.stream().map(NodeRecord::nodeId).toList());
         antiAffinity.setLiveNodes(live);
@@ -135,10 +146,11 @@ public class NodeMonitor {
     }
 
     /**
-     * This node monitors the member, at one seat or several. A new assignment epoch starts a new watch; in the same one the policy and the
-     * revocation may have changed, and an older one is ignored.
+     * Starts or updates the monitoring of a member, at one seat or several. A new assignment epoch gets a new
+     * {@link MemberMonitor}. In the same epoch the policy and the revocation are updated, and an older epoch is
+     * ignored.
      *
-     * @return the watch, if one has begun
+     * @return the member's monitor, if a new one was created
      */
     public Optional<MemberMonitor> onAssigned(MonitoredMember member, long nowNanos) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
@@ -188,7 +200,9 @@ public class NodeMonitor {
         onRevoked(monitor, member.member(), nowNanos);
     }
 
-    /** Sets the fingerprint for a member's pings. If the member was removed, call this before {@link #stopMonitoring}. */
+    /**
+     * Sets the fingerprint for a member's pings. If the member was removed, call this before {@link #stopMonitoring}.
+     */
     public void updateFingerprint(long incarnation, long fingerprint, long nowNanos) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
             MemberMonitor monitor = find(incarnation, seat);
@@ -201,7 +215,7 @@ public class NodeMonitor {
     private void updateFingerprint(MemberMonitor monitor, long fingerprint, long nowNanos) {
         long before = monitor.fingerprint();
         if (before == OwnState.NEEDS_STREAM && fingerprint == OwnState.REMOVED) {
-            // the notice that it needs its stream may still be unanswered, and must go on
+            // the notification that it needs its stream may still be unanswered, and must go on
             return;
         }
         monitor.setFingerprint(fingerprint);
@@ -210,7 +224,7 @@ public class NodeMonitor {
         }
     }
 
-    /** The member was removed, or has another monitor. */
+    /** Stops monitoring a member that was removed or has moved to another node. */
     public void stopMonitoring(long incarnation) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
             end(incarnation, seat);
@@ -232,7 +246,7 @@ public class NodeMonitor {
         actions.onEnded(monitor);
     }
 
-    /** The membership will end when its lease expires. */
+    /** Stops confirming a revoked member, so that its membership ends when its lease expires. */
     public void onRevoked(Member member, long nowNanos) {
         for (int seat : member.seatNumbers()) {
             onRevoked(find(member.incarnation(), seat), member, nowNanos);
@@ -261,8 +275,8 @@ public class NodeMonitor {
     }
 
     /**
-     * The state was replaced by another node's snapshot, so the changes in between are unknown. Watches in the present
-     * epoch continue; others are ended or begun as needed.
+     * Matches the monitors to a state that came from another node's snapshot, where the changes in between are unknown.
+     * Monitors in the current epoch continue, and others are stopped or started as needed.
      */
     public void reconcile(Collection<MonitoredMember> members, long nowNanos) {
         oldLeases.begin(nowNanos);
@@ -291,7 +305,7 @@ public class NodeMonitor {
         }
     }
 
-    /** Incarnations are below 2^53. */
+    /** Packs both numbers into one map key. They can't overlap, because incarnations are below 2^53. */
     private static long key(long incarnation, int seat) {
         return incarnation | ((long) seat << 60);
     }
@@ -300,7 +314,7 @@ public class NodeMonitor {
         return monitors.get(key(incarnation, seat));
     }
 
-    /** The watch of a member with one monitor. */
+    /** Returns the monitor of a member that has a single seat, or null. */
     public @Nullable MemberMonitor find(long incarnation) {
         return find(incarnation, SeatHeartbeats.ONLY_SEAT);
     }
@@ -309,7 +323,7 @@ public class NodeMonitor {
         return monitors.values();
     }
 
-    /** The number of members of each group that have missed a round but are not suspected yet. */
+    /** Returns the number of members of each group that have missed a round but are not suspected yet. */
     public Map<GroupKey, Integer> missingByGroup() {
         return silent.byGroup();
     }
@@ -367,7 +381,9 @@ public class NodeMonitor {
         }
     }
 
-    /** Whether this node, or its network path to the member, may cause the silence, and no other node can tell. */
+    /**
+     * Returns whether this node, or its network path to the member, may cause the silence, and no other node can tell.
+     */
     private boolean mayBeOwnFault(MemberMonitor monitor) {
         if (!monitor.provesSilence()) {
             return peers.isEmpty() || !peers.allFailed(monitor.peerResults());
@@ -381,7 +397,7 @@ public class NodeMonitor {
         actions.suspect(monitor, monitor.reason());
     }
 
-    /** Call this before {@link #onAck}, with what the ack says about its member. */
+    /** Records the availability that an ack reports. Call this before {@link #onAck}. */
     public void onAvailability(
             MemberMonitor monitor, Availability availability, int epoch, long ackSequence, long nowNanos) {
         if (monitor.onAvailability(availability, epoch, ackSequence, nowNanos)) {
@@ -389,7 +405,7 @@ public class NodeMonitor {
         }
     }
 
-    /** This stalled member holds work that another one could do. */
+    /** Records that another member could do the work of this stalled one. */
     public void markReplaceable(long incarnation, long nowNanos) {
         for (int seat = 0; seat <= SeatHeartbeats.LAST_SEAT; seat++) {
             MemberMonitor monitor = find(incarnation, seat);
@@ -400,12 +416,12 @@ public class NodeMonitor {
     }
 
     /**
-     * Handles an authentic ack.
+     * Handles an authenticated ack.
      *
      * @param ackSequence the member's number for it
-     * @param pingSequence of the ping that it answers; 0 if it names none
-     * @return L if the ack must be confirmed, 0 if it counts but must not be confirmed, {@link #IGNORED} if it has no
-     *     effect
+     * @param pingSequence the sequence of the ping that it answers; 0 if it names none
+     * @return the lease in nanoseconds if the ack must be confirmed, 0 if it counts but must not be confirmed, or
+     *     {@link #IGNORED} if it has no effect
      */
     public long onAck(MemberMonitor monitor, int epoch, long ackSequence, long pingSequence, long nowNanos) {
         if (!monitor.acceptAck(epoch, ackSequence, pingSequence, nowNanos)) {
@@ -431,7 +447,7 @@ public class NodeMonitor {
         if (monitor != null && monitor.epoch() == epoch && silent.contains(monitor)) {
             monitor.peerResults().add(by, reached, nowNanos);
         }
-        // a finding names no seat, and a seat's epoch may be older than the member's
+        // a probe result names no seat, and a seat's epoch may be older than the member's
         for (int number : Member.THREE_SEATS) {
             MemberMonitor seat = find(incarnation, number);
             if (seat != null && seat.missedRounds() > 0) {
@@ -442,20 +458,20 @@ public class NodeMonitor {
 
     // ---- evidence
 
-    /** What the leader is told about a member. */
+    /** Returns the removal that this node requests from the leader. */
     public static Command.Removal removal(MemberMonitor monitor, Evidence evidence) {
         MonitoredMember member = monitor.member();
         return new Command.Removal(
                 member.group(), member.memberId(), member.incarnation(), monitor.epoch(), monitor.reason(), evidence);
     }
 
-    /** What the other nodes are asked about a member. */
+    /** Returns the request to other nodes to probe the member. */
     public static PeerMessage.ProbeRequest probeRequest(MemberMonitor monitor) {
         MonitoredMember member = monitor.member();
         return new PeerMessage.ProbeRequest(member.group(), member.memberId(), member.incarnation(), monitor.epoch());
     }
 
-    /** The request to give one of three seats to another node. */
+    /** Returns the request to give one of three seats to another node. */
     public static Command.SeatMove seatMove(MemberMonitor monitor, String to) {
         MonitoredMember member = monitor.member();
         return new Command.SeatMove(

@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How much of the longest lease that a member was ever granted can still remain.
+ * Computes how much can remain of a lease that was granted under a group's earlier policy.
  *
- * <p>The rule. Once this node has applied a group's new policy, members get leases only by that policy: any other
- * monitor has applied it too, or loses its node lease, and a new monitor waits for that anyway. So a longer lease by an
- * earlier policy is over when its full time has passed since the change. If this node began to follow the log after the
- * change, the time counts from that beginning. Not thread-safe.
+ * <p>Once this node has applied a group's new policy, members get leases only by that policy: any other monitor has
+ * applied it too, or loses its node lease, and a new monitor waits for that anyway. So a longer lease by an earlier
+ * policy is over when its full time has passed since the change. If this node began to follow the log after the change,
+ * the time counts from that beginning. Not thread-safe.
  */
 final class OldPolicyLeases {
     private static final long MAX_LEASE_NANOS = GroupPolicy.MAX_INTERVAL_MILLIS * GroupPolicy.MAX_MISSES * 1_000_000;
@@ -20,7 +20,7 @@ final class OldPolicyLeases {
     private boolean follows;
     private long followsSinceNanos;
 
-    /** The node follows the log from now on. It does not know when earlier changes of policies were made. */
+    /** Records that the node follows the log from now on. It does not know when policies changed before. */
     void begin(long nowNanos) {
         changedNanos.clear();
         follows = true;
@@ -39,7 +39,7 @@ final class OldPolicyLeases {
         changedNanos.put(group, nowNanos);
     }
 
-    /** The longest remaining lease, from now on, of a member that is taken over. */
+    /** Returns the longest time that can remain of the lease of a member that this node takes over. */
     long remainingNanos(MonitoredMember member, long nowNanos) {
         beginOnce(nowNanos);
         long longestNanos = member.member().longestLeaseMillis() * 1_000_000L;

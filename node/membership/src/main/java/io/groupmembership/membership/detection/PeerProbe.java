@@ -11,10 +11,10 @@ import io.groupmembership.protocol.heartbeat.Availability;
 public final class PeerProbe {
     static final int PINGS = 3;
 
-    /** How soon to ask an agent again that is opening its stream. */
+    /** The delay before another ping to an agent that is opening its stream. */
     private static final long RETRY_NANOS = 25_000_000;
 
-    /** A little longer than an agent says so. */
+    /** How long to wait for such an agent. It is a little longer than an agent reports that it is connecting. */
     private static final long CONNECT_TIMEOUT_NANOS = 3_500_000_000L;
 
     private final long pingSpacingNanos;
@@ -33,7 +33,7 @@ public final class PeerProbe {
         return dueNanos;
     }
 
-    /** The action for a turn. */
+    /** What the caller of {@link #tick} must do. */
     public enum Step {
         PING,
         FAILED,
@@ -53,7 +53,7 @@ public final class PeerProbe {
         return Step.FAILED;
     }
 
-    /** Returns whether this answer leaves the member's availability open. The probe then starts over, at {@link #dueNanos}. */
+    /** Restarts the probe at {@link #dueNanos} if the agent is still connecting, and returns whether it did. */
     public boolean restartIfConnecting(Availability answer, long nowNanos) {
         boolean retries = answer == Availability.CONNECTING && !done && nowNanos - begunNanos < CONNECT_TIMEOUT_NANOS;
         if (retries) {
@@ -63,7 +63,7 @@ public final class PeerProbe {
         return retries;
     }
 
-    /** The member answered; false if this was already known, or is too late. */
+    /** Ends the probe with an answer. Returns false if it had already succeeded or failed. */
     public boolean onAnswer() {
         boolean isFirst = !done;
         done = true;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The findings of other nodes that probed a silent member, since its last answer. */
+/** The results of other nodes' probes of a silent member, since it last answered this node. */
 final class PeerProbeResults {
     record TimedResult(boolean reached, long atNanos) {}
 
@@ -29,7 +29,7 @@ final class PeerProbeResults {
         return results == null ? Map.of() : results;
     }
 
-    /** The first of these nodes that reported to have reached the member. */
+    /** Returns the first of these nodes that has reached the member. */
     Optional<String> reachedBy(Set<String> nodeIds) {
         if (results != null) {
             for (Map.Entry<String, TimedResult> result : results.entrySet()) {

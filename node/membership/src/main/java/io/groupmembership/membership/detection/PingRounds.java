@@ -5,11 +5,11 @@ import io.groupmembership.membership.GroupPolicy;
 /**
  * Decides when a member is pinged, and which rounds it has missed.
  *
- * <p>The rule. The first ping is repeated after each fifth of the interval until it is acked or the
- * first round begins. From then on, a round begins every interval: a ping, repeated up to three times, a fifth of the
- * interval apart, until one is acked. The round is missed if none was acked by the end of the fourth fifth. It proves
- * silence only if the monitor was on time throughout and had read all incoming data. A round does not count if hardly
- * any of its pings could be sent.
+ * <p>The first ping is repeated after each fifth of the interval until it is acked or the first round begins. From then
+ * on, a round begins every interval: a ping, repeated up to three times, a fifth of the interval apart, until one is
+ * acked. The round is missed if none was acked by the end of the fourth fifth. It proves silence only if the monitor
+ * was on time throughout and had read all incoming data. A round does not count if hardly any of its pings could be
+ * sent.
  *
  * <p>A shorter interval applies at once, a longer one from the next ack on: until then, the member's lease is based on
  * the shorter one, and would expire before the next ping.
@@ -18,7 +18,7 @@ import io.groupmembership.membership.GroupPolicy;
  * Not thread-safe.
  */
 final class PingRounds {
-    /** The pings of a round. Each is followed by a fifth of the interval. */
+    /** The maximum number of pings in a round. Each is followed by a wait of a fifth of the interval. */
     static final int PINGS = 4;
 
     static final int PARTS = 5;
@@ -45,6 +45,8 @@ final class PingRounds {
     private int proven;
 
     /**
+     * Creates the schedule for one member.
+     *
      * @param firstPingNanos the time of the first ping
      * @param firstRoundNanos the start of the first round, which is not earlier
      * @param isLenient whether the monitor is late only after half of the interval, not after a fifth
@@ -68,7 +70,7 @@ final class PingRounds {
         return intervalNanos;
     }
 
-    /** The time between the pings of a round. */
+    /** Returns the time between the pings of a round. */
     long pingSpacingNanos() {
         return periodNanos / PARTS;
     }
@@ -82,18 +84,19 @@ final class PingRounds {
     }
 
     /**
-     * Whether enough rounds were missed, together with the one in which the lease expires, to consider the member gone.
+     * Returns whether enough rounds were missed, together with the one in which the lease expires, to consider the
+     * member gone.
      */
     boolean missedEnough() {
         return missed >= requiredMissedRounds();
     }
 
-    /** Whether as many rounds were missed while the monitor was on time. */
+    /** Returns whether the required rounds were missed while the monitor was on time. */
     boolean provesSilence() {
         return proven >= requiredMissedRounds();
     }
 
-    /** Whether the monitor has been on time since then. */
+    /** Returns whether the monitor has been on time since then. */
     boolean wasOnTimeSince(long sinceNanos, long nowNanos) {
         return lateNanos - sinceNanos <= 0 && nowNanos - stepNanos <= toleranceNanos();
     }
@@ -106,7 +109,7 @@ final class PingRounds {
         return Math.max(1, misses - 1);
     }
 
-    /** Whether the present ping is a repetition. */
+    /** Returns whether the latest ping was a retry within its round. */
     boolean isRetry() {
         return step > 1;
     }
@@ -177,9 +180,9 @@ final class PingRounds {
     }
 
     /**
-     * Called while this node may not ping. When it may ping again, it begins with a ping at once, and continues the
-     * rounds in their old phase. At least one more round must be missed then. Earlier misses still count, because
-     * otherwise a node that loses its lease again and again would never detect a crash.
+     * Replaces {@link #tick} while this node may not ping. When it may ping again, it begins with a ping at once, and
+     * continues the rounds in their old phase. At least one more round must be missed then. Earlier misses still count,
+     * because otherwise a node that loses its lease again and again would never detect a crash.
      */
     void idle(long nowNanos) {
         missed = Math.min(missed, requiredMissedRounds() - 1);

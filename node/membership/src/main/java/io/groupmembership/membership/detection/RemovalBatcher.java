@@ -19,19 +19,20 @@ import java.util.stream.Collectors;
 /**
  * Collects suspicions on the leader, so that members that die together are removed in one view.
  *
- * <p>The rule. After the first suspicion of a crash in a group, the leader waits until every live node has recently
- * reported that no member of that group misses its rounds. It waits no longer than the group's interval, in which the
- * rounds of all members take place, plus one tick, in which the last of them is reported. Then all suspected members
- * are removed with one command. So a new leader first waits for a report from every node. Revoked members are removed
- * at once, because nobody dies together with them.
+ * <p>After the first suspicion of a crash in a group, the leader waits until every live node has recently reported that
+ * no member of that group misses its rounds. It waits no longer than the group's interval, in which the rounds of all
+ * members take place, plus one tick, in which the last of them is reported. Then all suspected members are removed with
+ * one command. So a new leader first waits for a report from every node. Revoked members are removed at once, because
+ * nobody dies together with them.
  *
- * <p>A mass failure overloads the nodes: suspicions are late or get lost, and reports overtake them. So {@value #MASS_FAILURE_MEMBERS}
- * or more suspected members wait up to one more interval: until they are as many as the reports have counted, and the
- * group has been quiet for the time in which a lost suspicion is repeated. Quiet means no new suspicion, and no missing
- * member. The count alone can be too low: the first member may be suspected before the last one has missed a round.
+ * <p>A mass failure overloads the nodes: suspicions are late or get lost, and reports overtake them. So
+ * {@value #MASS_FAILURE_MEMBERS} or more suspected members wait up to one more interval: until they are as many as the
+ * reports have counted, and the group has been quiet for the time in which a lost suspicion is repeated. Quiet means no
+ * new suspicion, and no missing member. The count alone can be too low: the first member may be suspected before the
+ * last one has missed a round.
  *
- * <p>A proposal is repeated if its outcome was not applied and a monitor still reports a member, because proposals may
- * get lost. It is repeated for the whole group, because it may overtake the first one. Not thread-safe.
+ * <p>A proposal is retried if its outcome was not applied and a monitor still reports a member, because proposals may
+ * get lost. It is retried for the whole group, because it may overtake the first one. Not thread-safe.
  */
 public final class RemovalBatcher {
     private static final long RETRY_NANOS = MemberMonitor.RETRY_NANOS;
@@ -66,7 +67,7 @@ public final class RemovalBatcher {
         }
     }
 
-    /** What the nodes have reported about a group since it was last cut or healthy. */
+    /** What the nodes have reported about a group since its last batch of removals, or since it was last healthy. */
     private static final class GroupReports {
         private final Map<String, Integer> maxByNode = new HashMap<>();
         private long lastNanos;
@@ -105,7 +106,7 @@ public final class RemovalBatcher {
     public void onMissingReport(String nodeId, Map<GroupKey, Integer> members, long nowNanos) {
         MissingReport before = missing.put(nodeId, new MissingReport(members, nowNanos));
         if (before != null) {
-            // the last of those may have been suspected just before this report
+            // the last missing member of the previous report may have been suspected just before this one
             before.members().keySet().forEach(group -> reportedOf(group).add(nodeId, 0, nowNanos));
         }
         members.forEach((group, count) -> reportedOf(group).add(nodeId, count, nowNanos));
@@ -115,7 +116,7 @@ public final class RemovalBatcher {
         return reported.computeIfAbsent(group, _ -> new GroupReports());
     }
 
-    /** The members to remove now. */
+    /** Returns the members to remove now, and marks them as proposed. */
     public List<Removal> takeDue(MembershipState state, long nowNanos) {
         suspicions.values().removeIf(suspicion -> !isCurrent(suspicion.target, state));
         Map<GroupKey, PendingBatch> waiting = waiting(nowNanos);

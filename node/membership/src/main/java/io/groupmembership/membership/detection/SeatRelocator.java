@@ -6,15 +6,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves a seat that does not hear its member to a node without a seat. Otherwise a member that reaches three of five
- * nodes could be removed again and again.
+ * Moves a seat that gets no answers from its member to a node without a seat. Otherwise a member that reaches three of
+ * five nodes could be removed again and again.
  *
- * <p>The rule: once for each second of missed rounds, the seat asks the other nodes about the member, so that all
- * know of its silence. Those without a seat probe it. If one reaches it, and the seat's next ping is not answered either,
- * that node gets the seat. Not thread-safe.
+ * <p>Once for each second of missed rounds, the seat asks the other nodes about the member, so that all know of its
+ * silence. Those without a seat probe it. If one reaches it, and the seat's next ping is not answered either, that node
+ * gets the seat. Not thread-safe.
  */
 final class SeatRelocator {
-    /** Dead members with the shortest leases are removed before that, so a mass failure causes no flood of probes. */
+    /**
+     * The time between probe requests. Dead members with the shortest leases are removed sooner, so a mass failure
+     * causes no flood of probes.
+     */
     private static final long PROBE_PERIOD_NANOS = 1_000_000_000;
 
     private List<NodeRecord> live = List.of();
@@ -23,7 +26,11 @@ final class SeatRelocator {
         live = liveNodes;
     }
 
-    /** @param dueActions the result of the seat's turn */
+    /**
+     * Requests probes, or moves the seat, after one of its ticks.
+     *
+     * @param dueActions the result of {@link MemberMonitor#tick}
+     */
     void onTick(MemberMonitor monitor, int dueActions, MonitorActions actions, long nowNanos) {
         if (monitor.missedRounds() == 0 || monitor.ignoresAcks(nowNanos)) {
             return;

@@ -7,35 +7,35 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a node reports about members with three seats. These seats promise nothing by themselves:
- * the other two seats are the second opinion.
+ * Decides what a node reports to the Raft leader about members with three seats. Unlike a single monitor, a seat does
+ * not stop confirming when it suspects a member, because the other two seats provide a second opinion.
  *
- * <p>The rule. A seat is <em>silent</em> once its grant is over, and the silence is not likely to be the node's own
- * fault. That is so if the member has answered before, and has missed enough rounds while the node was on time and had
- * a witness: it heard another member with the same interval, or has heard none for five seconds. Otherwise the seat
- * waits for five seconds of silence, and for two more leases if the node was late. So neither a short outage of the
- * network, nor a starved node, nor a slow answer to a join removes anybody.
+ * <p>A seat reports <em>silent</em> once the lease that it granted has expired, and the node itself is unlikely to be
+ * at fault. That is so if the member has answered before, and has missed enough rounds while the node was on time and
+ * had a <em>witness</em>: another member with the same interval that did answer. No witness is needed if no other
+ * member has answered for five seconds. Otherwise the seat waits for five seconds of silence, and for two more leases
+ * if the node was late. So a short network outage, a starved node or a slow answer to a join removes nobody.
  *
- * <p>A seat has <em>expired</em> once the member is revoked and the grant is over. All reports are repeated, at least
- * twice in an interval. Not thread-safe.
+ * <p>A seat reports <em>expired</em> once the member is revoked and the granted lease has expired. All reports are
+ * resent at least twice per interval. Not thread-safe.
  */
 public class SeatSilenceDetector {
     static final long SILENCE_TIMEOUT_NANOS = 5_000_000_000L;
 
-    /** A seat whose member has missed a round, or is revoked. */
+    /** What was observed and reported for a seat whose member has missed a round, or is revoked. */
     private static final class ReportState {
         private int witnessedRounds;
         private @Nullable SeatState reported;
         private long reportedNanos;
     }
 
-    /** The last acks of two different members. */
+    /** The latest acks of two different members, so that every member can have a witness other than itself. */
     private static final class Witnesses {
         private long incarnation;
         private long ackNanos;
         private long otherAckNanos;
 
-        /** The first ack after the node had heard nobody. */
+        /** The time of the first ack after a period in which no member answered. */
         private long resumedNanos;
 
         Witnesses(long nowNanos) {
@@ -46,7 +46,7 @@ public class SeatSilenceDetector {
     private final Map<MemberMonitor, ReportState> reportStates = new HashMap<>();
     private final Map<Long, Witnesses> byInterval = new HashMap<>();
 
-    /** The seat has got an ack. */
+    /** Records an ack, which ends the member's silence and makes it a witness for others. */
     void onAck(MemberMonitor monitor, long nowNanos) {
         Witnesses heard = byInterval.computeIfAbsent(monitor.intervalNanos(), _ -> new Witnesses(nowNanos));
         if (heard.incarnation != monitor.incarnation()) {
@@ -65,9 +65,9 @@ public class SeatSilenceDetector {
     }
 
     /**
-     * Returns what to report after a turn of the seat.
+     * Returns what to report after a tick of the seat.
      *
-     * @param dueActions the result of the turn
+     * @param dueActions the result of {@link MemberMonitor#tick}
      */
     Optional<SeatState> onTick(MemberMonitor monitor, int dueActions, long nowNanos) {
         boolean over = (dueActions & MemberMonitor.LEASE_EXPIRED) != 0;
@@ -105,12 +105,18 @@ public class SeatSilenceDetector {
         return monitor.hasEverAnswered();
     }
 
-    /** So only the first round that an outage spoils can have a witness. */
+    /**
+     * Returns how old a witness's ack may be. This is so short that, in a network outage, only the first missed round
+     * can have a witness.
+     */
     private static long maxWitnessAgeNanos(MemberMonitor monitor) {
         return monitor.intervalNanos() * 3 / 2;
     }
 
-    /** An ack that ends an outage says nothing about the round that was under way. */
+    /**
+     * Returns whether another member's ack shows that this node's network worked, or no witness is needed. The ack that
+     * ends an outage does not count for the round that was in progress.
+     */
     protected boolean hasWitness(MemberMonitor monitor, long nowNanos) {
         Witnesses heard = byInterval.get(monitor.intervalNanos());
         if (heard == null) {

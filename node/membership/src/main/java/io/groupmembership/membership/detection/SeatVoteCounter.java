@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * Counts the reports of seats on the leader, and ends the memberships of members with three seats in two steps.
  *
  * <ol>
- *   <li>If two seats are silent, the member is <em>condemned</em>: revoked in the log. Silence is only a hint, which
- *       counts for one interval, in the seat's present epoch, and not after a pause of the leader.
- *   <li>If two seats have expired, the member is removed. Those reports stay true under any leader: earlier holders of a
- *       seat were waited for, and later ones apply the revocation before they get the seat.
+ *   <li>If two seats are silent, the member is revoked in the log. Silence is only a hint, which counts for one
+ *       interval, in the seat's current epoch, and not after a pause of the leader.
+ *   <li>If two seats have expired, the member is removed. Those reports stay true under any leader: earlier holders of
+ *       a seat were waited for, and later ones apply the revocation before they get the seat.
  * </ol>
  *
- * <p>Members that die together must leave in one view. So each step waits while another member of the group is about
- * to need it too, but for two intervals at most. A leader that is new, or was paused, first listens for half an
- * interval, in which all reports are repeated. A proposal is repeated until it is applied. Not thread-safe.
+ * <p>Members that die together must leave in one view. So each step waits while another member of the group is about to
+ * need it too, but for two intervals at most. A leader that is new, or was paused, first listens for half an interval,
+ * in which all reports are repeated. A proposal is retried until it is applied. Not thread-safe.
  */
 public class SeatVoteCounter {
     private static final int MAJORITY = 2;
@@ -41,7 +41,10 @@ public class SeatVoteCounter {
     /** The time to read the hints that have piled up during a pause. */
     private static final long CATCH_UP_NANOS = 100_000_000;
 
-    /** Short, so that a leader that is paused again and again has several tries in between. */
+    /**
+     * The maximum delay before a proposal is retried. It is short, so that a leader that is paused again and again gets
+     * several attempts between its pauses.
+     */
     private static final long RETRY_NANOS = 250_000_000;
 
     private enum Step {
@@ -106,7 +109,7 @@ public class SeatVoteCounter {
         if (before == null || before.report().state() != SeatState.EXPIRED) {
             ballot.votes.put(report.seat(), new Vote(report, nowNanos));
         }
-        // a condemned member may answer again, but the record must say why it was condemned
+        // a revoked member may answer again, but its removal record must show why it was revoked
         if (report.state() == SeatState.SILENT) {
             ballot.evidence.put(report.seat(), report.target().evidence());
         } else if (!isHint) {
@@ -114,7 +117,7 @@ public class SeatVoteCounter {
         }
     }
 
-    /** Call this at least every 100 ms, or the leader counts as paused. */
+    /** Detects pauses of this process. Call this at least every 100 ms, or the leader counts as paused. */
     public void tick(long nowNanos) {
         if (nowNanos - lastTickNanos > PAUSE_THRESHOLD_NANOS) {
             ignoreHintsUntilNanos = nowNanos + CATCH_UP_NANOS;
@@ -122,7 +125,7 @@ public class SeatVoteCounter {
         lastTickNanos = nowNanos;
     }
 
-    /** The commands to propose now, in the leader's own term. */
+    /** Returns the commands to propose now, in the leader's own term, and marks them as proposed. */
     public List<Command> takeDue(MembershipState state, long nowNanos) {
         tick(nowNanos);
         if (ballots.isEmpty()) {
@@ -214,7 +217,10 @@ public class SeatVoteCounter {
                 : member.revocation().reason();
     }
 
-    /** Names the member's present epoch, because the reports hold in any. */
+    /**
+     * Builds the removal with the evidence of all seats. It names the member's current epoch, because reports of expiry
+     * hold in every epoch.
+     */
     private static Removal removal(Due one) {
         Ballot ballot = one.ballot();
         Evidence latest = ballot.evidence.values().stream()

@@ -9,8 +9,8 @@ import java.util.Set;
 /**
  * The members that missed their last round.
  *
- * <p>The rule. If a node has {@value #SELF_DOUBT_THRESHOLD} or more members and hears from none of them, it doubts itself: so many
- * don't die at the same time.
+ * <p>If a node has {@value #SELF_DOUBT_THRESHOLD} or more members and hears from none of them, it suspects a fault of
+ * its own, because so many are unlikely to die at once.
  */
 final class SilentMemberSet {
     static final int SELF_DOUBT_THRESHOLD = 8;
@@ -33,7 +33,7 @@ final class SilentMemberSet {
         return silent.size();
     }
 
-    /** The number of these members in each group, without those that are already suspected. */
+    /** Returns the number of these members in each group, without those that are already suspected. */
     Map<GroupKey, Integer> byGroup() {
         Map<GroupKey, Integer> members = new HashMap<>();
         for (MemberMonitor monitor : silent) {
@@ -44,7 +44,7 @@ final class SilentMemberSet {
         return members;
     }
 
-    /** Whether these are all members of the node, and many: then it doubts itself. */
+    /** Returns whether the node monitors many members, and all of them are silent. */
     boolean suggestsOwnFault(int monitored) {
         return monitored >= SELF_DOUBT_THRESHOLD && silent.size() == monitored;
     }

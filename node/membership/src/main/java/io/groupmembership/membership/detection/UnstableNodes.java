@@ -7,11 +7,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the nodes whose seats are about to move, or have just moved. Meanwhile the loss of another node can cost a member
- * two of its three seats, so planned changes wait. Not thread-safe.
+ * Finds the nodes whose seats are about to move, or have just moved. Meanwhile the loss of another node can cost a
+ * member two of its three seats, so planned changes wait. Not thread-safe.
  */
 public final class UnstableNodes {
-    /** Long enough for the new holder of a seat to confirm, and to wait for the grants of the old one. */
+    /**
+     * How long a node is unstable after a change. In that time the new holder of a seat confirms its member, and waits
+     * for the leases that the old holder granted.
+     */
     private static final long STABLE_AFTER_NANOS = 6_000_000_000L;
 
     private record NodeStatus(boolean live, int liveness, long bootId) {}

@@ -39,7 +39,7 @@ import java.util.UUID;
  * Tags are never reused, so that a log stays readable after an upgrade.
  */
 public final class EntryCodec {
-    /** More requests than one batch ever has. */
+    /** The maximum number of requests in a batch. Real batches are always smaller. */
     public static final int MAX_REQUESTS = 65_536;
 
     private static final int VERSION = 1;
@@ -97,7 +97,8 @@ public final class EntryCodec {
     private static final int VERSION_IS = 3;
     private static final int VERSION_IS_NOT = 4;
 
-    // A policy's kind is the ordinal of its seats plus these. There is no room for a fourth value of Seats.
+    // One byte, the kind, stores the ordinal of a policy's seats, plus each of these two that applies. That leaves no
+    // room for a fourth value of Seats.
     private static final int PREEMPTS = 3;
     private static final int OUTLASTS = 6;
     private static final int MAX_POLICY_KIND = 11;
@@ -106,7 +107,7 @@ public final class EntryCodec {
 
     private EntryCodec() {}
 
-    /** The stamp that the leader adds in front of a batch. */
+    /** Returns the stamp that the leader adds in front of a batch. */
     public static byte[] stamp(String leader, long leaderMillis) {
         return new WireWriter(32)
                 .putString(leader, TEXT_BYTES)

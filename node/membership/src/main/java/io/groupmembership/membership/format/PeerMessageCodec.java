@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** The encoding of messages between nodes: version 1 (1 byte), a tag, then fields. */
 public final class PeerMessageCodec {
-    /** More entries than a message ever has. */
+    /** The maximum number of items in a message. */
     public static final int MAX_ITEMS = 5_000;
 
     private static final int VERSION = 1;
@@ -62,7 +62,11 @@ public final class PeerMessageCodec {
         return out.toByteArray();
     }
 
-    /** @throws CorruptDataException if the bytes are not a message, or of another version */
+    /**
+     * Decodes a message.
+     *
+     * @throws CorruptDataException if the bytes are not a message, or of another version
+     */
     public static PeerMessage decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         int version = in.getByte();

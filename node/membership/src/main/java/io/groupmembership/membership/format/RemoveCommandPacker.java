@@ -14,10 +14,10 @@ import java.util.Map;
  * group is split only if it does not fit into a command of its own.
  */
 public final class RemoveCommandPacker {
-    /** More would delay the ticks behind them for too long. */
+    /** The maximum number of removals in a command. More would delay the nodes' beats in the log for too long. */
     private static final int MAX_TARGETS = 12_000;
 
-    /** A log entry has 8 MiB at most. */
+    /** The maximum size of a command, which must fit into a log entry of 8 MiB. */
     private static final int MAX_BYTES = 7 * 1024 * 1024;
 
     private final List<Command.Remove> commands = new ArrayList<>();

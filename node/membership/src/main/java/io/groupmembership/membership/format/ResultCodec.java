@@ -28,7 +28,7 @@ public final class ResultCodec {
     // flags of a LeadEligibility
     private static final int DRAINED = 1;
 
-    /** Set only from format level 8 on. */
+    /** This flag is set only from format level 8 on. */
     private static final int YIELDS = 2;
 
     private ResultCodec() {}
@@ -39,7 +39,11 @@ public final class ResultCodec {
         return out.toByteArray();
     }
 
-    /** @throws CorruptDataException if the bytes are not results */
+    /**
+     * Decodes the results of a batch.
+     *
+     * @throws CorruptDataException if the bytes are not results
+     */
     public static List<Result> decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         List<Result> results = readBatch(in);
@@ -57,7 +61,7 @@ public final class ResultCodec {
         results.forEach(result -> write(out, result));
     }
 
-    /** The results of a batch. */
+    /** Reads the results of a batch. */
     public static List<Result> readBatch(WireReader in) {
         int count = in.getSize(EntryCodec.MAX_REQUESTS);
         List<Result> results = new ArrayList<>(count);
@@ -68,7 +72,7 @@ public final class ResultCodec {
     }
 
     /**
-     * The results of the joiners of one command. None of them may be a list again, so that data can't cause deep
+     * Reads the results of the joiners of one command. None of them may be a list again, so that data can't cause deep
      * recursion.
      */
     private static List<Result> readJoins(WireReader in) {

@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * A point in the sequence of all changes of keys. It means the same on every node.
  *
- * @param entry a log entry, in the terms of {@link ViewChange#position}
+ * @param entry the position of a log entry, as in {@link ViewChange#position}
  * @param changes how many of that entry's changes come before this point
  */
 public record KeyPosition(long entry, int changes) implements Comparable<KeyPosition> {
-    /** Before every history: a watcher at this position starts over. */
+    /** A position before all changes. A watcher at this position starts over. */
     public static final KeyPosition NONE = new KeyPosition(Long.MIN_VALUE, 0);
 
     private static final int ALL = Integer.MAX_VALUE;
@@ -19,7 +19,7 @@ public record KeyPosition(long entry, int changes) implements Comparable<KeyPosi
         return new KeyPosition(entry, ALL);
     }
 
-    /** Reads an {@link #id}; empty if it is none. */
+    /** Parses an {@link #id}. Returns empty if the text is malformed. */
     public static Optional<KeyPosition> parse(String id) {
         if (!id.matches("-?\\d{1,18}(\\.\\d{1,9})?")) {
             return Optional.empty();
@@ -32,7 +32,7 @@ public record KeyPosition(long entry, int changes) implements Comparable<KeyPosi
                                 Long.parseLong(id.substring(0, dot)), Integer.parseInt(id.substring(dot + 1))));
     }
 
-    /** The id of an event. */
+    /** Returns this position as the id of a watch event. */
     public String id() {
         return changes == ALL ? Long.toString(entry) : entry + "." + changes;
     }

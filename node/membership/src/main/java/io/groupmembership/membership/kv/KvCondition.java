@@ -17,7 +17,7 @@ public sealed interface KvCondition {
     /** The key must not have this version. */
     record VersionIsNot(long version) implements KvCondition {}
 
-    /** Whether this holds for a key with this version, 0 if the key does not exist. */
+    /** Returns whether this holds for a key with this version, 0 if the key does not exist. */
     default boolean holds(long version) {
         return switch (this) {
             case Always() -> true;

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Follows the priorities in one group, on the Raft leader.
+ * Plans moves of one group's lead according to its members' priorities. It runs on the Raft leader.
  *
  * <ol>
- *   <li>The standby with the highest priority is kept next in line, unless {@link TransfereeCheck} finds it unavailable. Among
- *       equals, the line stays as it is.
+ *   <li>The standby with the highest priority is kept next in line, unless {@link TransfereeCheck} finds it
+ *       unavailable. Among equals, the line stays as it is.
  *   <li>If the policy preempts, that standby gets the lead once it has outranked the same leader for 30 s.
  *   <li>Each such move doubles the wait, up to 16 minutes, so that a member that fails as leader does not interrupt the
  *       others all the time. After an hour without one, it is 30 s again.
@@ -31,7 +31,10 @@ public class LeadPlanner {
     private static final long COOLDOWN_NANOS = 1_000_000_000;
     private static final long NANOS_FOR_EACH_PASSED = 50_000_000;
 
-    /** By orders, because a member gets a new one each time that it could not lead. */
+    /**
+     * A leader and the standby that outranks it. Both are identified by their lead orders, because a member gets a new
+     * order after each time that it could not lead.
+     */
     private record Preemption(long token, long order) {}
 
     private final TransfereeCheck transferees;
@@ -50,7 +53,7 @@ public class LeadPlanner {
         this.transferees = transferees;
     }
 
-    /** Call this after each change, and when it {@link #isDue}. */
+    /** Returns the move to propose now, if any. Call this after each change, and when it {@link #isDue}. */
     public Optional<Command.MoveLead> plan(GroupView view, long nowNanos) {
         doublings = nowNanos - preemptedNanos < BACKOFF_RESET_NANOS ? doublings : 0;
         hasPriorities = view.members().stream().anyMatch(member -> member.priority() != 0);
@@ -106,7 +109,8 @@ public class LeadPlanner {
                 && highest > leader.priority()
                 && !leader.isTerminating()
                 && startOrCheckWait(new Preemption(token, order), before, nowNanos);
-        // one that is ahead only because it is silent stays there, so that members that crash together cause one view
+        // a silent standby of equal or higher priority keeps its place, so that members that crash together cause only
+        // one view
         int priority = highest;
         if (isCoolingDown(nowNanos)
                 || !(now || ahead.stream().anyMatch(one -> one.isCandidate() && one.priority() < priority))) {
@@ -138,7 +142,10 @@ public class LeadPlanner {
         return FIRST_WAIT_NANOS << doublings;
     }
 
-    /** Whether a pause or a wait is over. A proposal that was lost is repeated then. */
+    /**
+     * Returns whether it is time to plan again, because a cooldown or a wait has ended. That also retries a lost
+     * proposal.
+     */
     public boolean isDue(long nowNanos) {
         if (recheckNanos.isPresent() && nowNanos - recheckNanos.getAsLong() >= 0) {
             return true;
@@ -148,7 +155,7 @@ public class LeadPlanner {
                 : preemption.isPresent() && nowNanos - preemptionDueNanos >= 0;
     }
 
-    /** Whether a new planner would do the same, and nothing until a member has a priority. */
+    /** Returns whether this planner can be discarded: no member has a priority, and there is no backoff to remember. */
     public boolean isIdle() {
         return !hasPriorities && doublings == 0;
     }

@@ -4,8 +4,8 @@ import io.groupmembership.membership.Member;
 import java.util.OptionalLong;
 
 /**
- * Tells whether a group's leaders fail. That begins if one loses the lead unasked before it has been ready for 30 s, and
- * ends once one has been. Not thread-safe.
+ * Detects that a group's leaders keep failing. That state begins when a leader loses the lead, without being asked to,
+ * before it has been ready for 30 s. It ends when a leader has been ready for that long. Not thread-safe.
  */
 final class LeaderFailureTracker {
     private static final long STABLE_AFTER_NANOS = 30_000_000_000L;

@@ -13,8 +13,8 @@ import java.util.Optional;
  * Decides on the request of an old agent to give up the lead. Such a request names no token, so it may belong to an
  * earlier term of the member. And the agent may send it before its application's last "you lead" has expired.
  *
- * <p>The rule: the request counts only if the member leads, and has been held back for a whole lease without a break.
- * An agent that heard of that in time has promised nothing since, and what it promised before has expired.
+ * <p>The request counts only if the member leads, and has been held back for a whole lease without a break. An agent
+ * that learned of the hold-back in time has promised nothing since, and what it promised before has expired.
  *
  * <p>Each node has its own object, which follows the views that the node applies. If it has not seen the hold-back
  * begin, it counts from the first request. It keeps one entry for each group at most. Not thread-safe.
@@ -24,7 +24,7 @@ public class LegacyHandovers {
 
     /** What to do with the request. */
     public sealed interface Decision {
-        /** It is late: answer it, and change nothing. */
+        /** The request is out of date: answer it, and change nothing. */
         record Ignore() implements Decision {}
 
         /** Decide again after this time. */
@@ -39,8 +39,8 @@ public class LegacyHandovers {
     private final Map<GroupKey, HeldBack> leaders = new HashMap<>();
 
     /**
-     * Call this for each view. One log entry may end a hold-back and begin another, and
-     * only its changes show that break.
+     * Tracks since when the leader is held back. Call this for each view. One log entry may end a hold-back and begin
+     * another, and only its changes show that break.
      *
      * @param state includes the change, and perhaps later ones
      */
@@ -60,7 +60,11 @@ public class LegacyHandovers {
         leaders.clear();
     }
 
-    /** @param member from a state that includes everything that was acknowledged before the request */
+    /**
+     * Decides on one request.
+     *
+     * @param member the member, read from a state that includes everything acknowledged before the request
+     */
     public Decision decide(GroupKey group, Member member, long nowNanos) {
         // only a leader with a lease keeps its order while it is held back
         if (!member.isHeldBack() || member.leadOrder() == LeadEligibility.NEVER) {

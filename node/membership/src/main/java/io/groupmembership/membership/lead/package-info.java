@@ -1,4 +1,4 @@
-/** Decides which member should lead next. */
+/** Decides which member should lead next, and when an older agent may give up the lead. */
 @NullMarked
 package io.groupmembership.membership.lead;
 

@@ -36,7 +36,7 @@ public record LogPosition(
     private static final int TEXT_BYTES = 4_096;
     private static final int NOT_HELD = 0;
 
-    /** The position of a node of this release that does not hold the format level. */
+    /** Creates the position of a node of this release that does not hold the format level. */
     public LogPosition(List<String> voters, long term, long commitIndex) {
         this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()), Optional.empty(), false);
     }

@@ -19,7 +19,11 @@ public final class ReadQuorum {
     private final List<String> voters;
     private final Map<String, LogPosition> answers = new HashMap<>();
 
-    /** @param voters as known to the node that serves the read */
+    /**
+     * Starts to collect the answers for one read.
+     *
+     * @param voters the voters as known to the node that serves the read
+     */
     public ReadQuorum(List<String> voters) {
         this.voters = voters;
     }

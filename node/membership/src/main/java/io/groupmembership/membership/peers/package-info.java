@@ -1,4 +1,4 @@
-/** What nodes tell each other outside the log. */
+/** The messages that nodes exchange outside the log, and the quorum for linearizable reads. */
 @NullMarked
 package io.groupmembership.membership.peers;
 

@@ -35,6 +35,8 @@ public record ObservedPod(
     }
 
     /**
+     * The status of one container.
+     *
      * @param runningId the id of the container that runs; empty if none does
      * @param waitingReason why none runs, in Kubernetes' terms
      * @param terminations how earlier containers ended, as far as Kubernetes remembers them
@@ -43,7 +45,9 @@ public record ObservedPod(
             String name, Optional<String> runningId, String waitingReason, List<Termination> terminations) {}
 
     /**
-     * @param id of the container that ended
+     * How a container ended.
+     *
+     * @param id the id of that container
      * @param atSeconds when, in seconds since 1970 by the clock of the pod's machine, rounded down
      */
     public record Termination(String id, String reason, int exitCode, long atSeconds) {}
@@ -52,7 +56,7 @@ public record ObservedPod(
     public enum RestartPolicy {
         NEVER,
         ON_FAILURE,
-        /** Rules name the exit codes, which may include 0. */
+        /** The container's restart rules name the exit codes, which may include 0. */
         BY_RULES,
         ALWAYS;
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Decides on the join of a pod, given its present state.
+ * Decides whether a pod may join now. A <em>run</em> is one execution of its application; see {@link PodRunRules}.
  *
  * <ol>
  *   <li>If the same instance asks again, it is the same join, as long as its run lives. Once the run has ended, so has
@@ -22,28 +22,38 @@ import java.util.UUID;
  * </ol>
  */
 public sealed interface PodJoinDecision {
-    /** The retry time while the previous run's lease expires. */
+    /** The retry delay while the previous run's lease expires. */
     int RETRY_SECONDS = 1;
 
-    /** @param run for the metadata of a new member */
+    /**
+     * The pod may join.
+     *
+     * @param run the run to record in the metadata of a new member
+     */
     record Admit(Optional<String> run) implements PodJoinDecision {}
 
     /**
-     * Not now.
+     * The pod must retry after its previous membership has ended.
      *
      * @param former the previous member, whose membership must end first
-     * @param status of its run
+     * @param status the status of that member's run
      */
     record EndFormer(Member former, RunStatus status, String reason, int retryAfterSeconds)
             implements PodJoinDecision {}
 
-    /** @param waiting the joiner itself, if it waits to replace another and must stop waiting */
+    /**
+     * The pod must retry later.
+     *
+     * @param waiting the joiner itself, if it waits to replace another and must stop waiting
+     */
     record NotYet(Optional<MemberSpec> waiting, String reason, int retryAfterSeconds) implements PodJoinDecision {}
 
     /**
+     * Decides on one join request.
+     *
      * @param found the member that has the pod's name now
-     * @param instance of the joiner
-     * @param nowSeconds since 1970
+     * @param instance the joiner's instance
+     * @param nowSeconds the time in seconds since 1970
      */
     static PodJoinDecision of(
             ObservedPod pod, String group, Optional<Member> found, Optional<UUID> instance, long nowSeconds) {
@@ -81,7 +91,10 @@ public sealed interface PodJoinDecision {
         };
     }
 
-    /** The fate of a member that is this pod. An agent that the user has put into the pod needs no label. */
+    /**
+     * Returns the status of this pod's member, from its run and the pod's label. An agent that the user has put into
+     * the pod needs no label.
+     */
     static RunStatus status(ObservedPod pod, String group, MemberSpec member) {
         RunStatus status = runStatus(pod, member);
         boolean needsLabel = pod.injected() || member.isPodWithoutAgent();
@@ -90,7 +103,7 @@ public sealed interface PodJoinDecision {
                 : status;
     }
 
-    /** A member without a run lives on. */
+    /** Returns the status of the member's run. A member without a recorded run counts as running. */
     static RunStatus runStatus(ObservedPod pod, MemberSpec member) {
         Map<String, String> metadata = member.metadata();
         return PodRun.ofMember(metadata)
@@ -98,7 +111,7 @@ public sealed interface PodJoinDecision {
                 .orElse(new RunStatus.Running());
     }
 
-    /** Whether a member is this pod, and not another pod with its name. */
+    /** Returns whether a member is this pod, and not another pod with its name. */
     static boolean belongsTo(MemberSpec member, ObservedPod pod) {
         return pod.uid().equals(member.metadata().get(PodRun.POD_UID));
     }

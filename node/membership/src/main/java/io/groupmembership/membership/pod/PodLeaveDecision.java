@@ -3,7 +3,7 @@ package io.groupmembership.membership.pod;
 import io.groupmembership.membership.MemberSpec;
 
 /**
- * What the goodbye of a pod's agent says about its application.
+ * Decides whether a pod's application has ended when its agent sends a leave.
  *
  * <p>While the grace period of a deleted pod lasts, the kubelet stops the sidecar only after the application has ended,
  * and reports that end later. When the period is over, it stops the sidecar at once, but gives the application two more
@@ -17,10 +17,14 @@ public enum PodLeaveDecision {
     /** The application is being killed, but may still act: the membership ends when its lease expires. */
     UNCERTAIN;
 
-    /** The times are whole seconds, and two API servers may have taken them. */
+    /** A margin for the grace period, whose timestamps are whole seconds and may come from two API servers. */
     private static final int MARGIN_SECONDS = 1;
 
-    /** @param pod has the member's name; a pod that is gone is {@link #UNCERTAIN} */
+    /**
+     * Decides for one member.
+     *
+     * @param pod the pod with the member's name; if there is none, use {@link #UNCERTAIN}
+     */
     public static PodLeaveDecision of(ObservedPod pod, MemberSpec member) {
         if (!PodJoinDecision.belongsTo(member, pod)) {
             return UNCERTAIN;

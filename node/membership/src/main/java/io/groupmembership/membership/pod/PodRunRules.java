@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A pod is a member while its application runs, and each run is a membership of its own.
+ * Ties a pod's membership to one <em>run</em> of its application, which lasts until one of its containers ends. A pod
+ * is a member while its application runs, and each run is a membership of its own.
  *
  * <ol>
  *   <li>A pod may join while all containers that make up the member are running. They need not be ready. A pod that is
@@ -24,7 +25,7 @@ import java.util.Optional;
  *       data may be some seconds old, so the next run may have joined under the name of this one. This does not apply
  *       if there can't be a next run, as after a Job has completed.
  *   <li>If the pod loses its label, the membership ends when its lease expires, because the application runs on.
- *   <li>An agent's goodbye counts only if its application has ended too: see {@link PodLeaveDecision}.
+ *   <li>An agent's leave counts only if its application has ended too: see {@link PodLeaveDecision}.
  * </ol>
  */
 public final class PodRunRules {
@@ -41,7 +42,11 @@ public final class PodRunRules {
 
     /** Whether a pod may join. */
     public sealed interface Admission {
-        /** @param run as {@link PodRun} writes it */
+        /**
+         * The application runs, so the pod may join.
+         *
+         * @param run the running containers, in the format of {@link PodRun}
+         */
         record Runs(String run) implements Admission {}
 
         /**
@@ -50,11 +55,19 @@ public final class PodRunRules {
          */
         record Unbound() implements Admission {}
 
-        /** @param reason a phrase for people */
+        /**
+         * The pod may not join yet.
+         *
+         * @param reason a human-readable phrase
+         */
         record NotYet(String reason, int retryAfterSeconds) implements Admission {}
     }
 
-    /** @param nowSeconds since 1970 */
+    /**
+     * Decides whether a pod's agent may join.
+     *
+     * @param nowSeconds the time in seconds since 1970
+     */
     public static Admission admission(ObservedPod pod, String group, long nowSeconds) {
         if (!pod.injected()) {
             return new Admission.Unbound();
@@ -62,7 +75,7 @@ public final class PodRunRules {
         return checkPod(pod, group, nowSeconds);
     }
 
-    /** Whether a pod that got its label too late for a sidecar may join as a member without an agent. */
+    /** Returns whether a pod that got its label too late for a sidecar may join as a member without an agent. */
     public static Admission admissionWithoutAgent(ObservedPod pod, String group) {
         if (pod.injected()) {
             return new Admission.NotYet("the pod has a sidecar", MAX_RETRY_SECONDS);
@@ -109,13 +122,13 @@ public final class PodRunRules {
         return ids.isEmpty() ? Optional.empty() : Optional.of(PodRun.of(ids));
     }
 
-    /** What became of a run. */
+    /** Whether a run continues, and if not, how it has ended. */
     public sealed interface RunStatus {
         /** It continues, or its end is not known. */
         record Running() implements RunStatus {}
 
         /**
-         * Nothing of the member runs.
+         * The run has ended, and no container of the member is running.
          *
          * @param failed false if it has finished its work and is not restarted
          */
@@ -131,6 +144,8 @@ public final class PodRunRules {
     }
 
     /**
+     * Returns the status of a run.
+     *
      * @param run from the member's metadata: the containers that were running
      * @param requestedSeconds when the agent asked to join, by the clock of the pod's machine
      */
@@ -165,7 +180,7 @@ public final class PodRunRules {
         return certain && !somethingRuns ? new RunStatus.Ended(failed, detail) : new RunStatus.Superseded(detail);
     }
 
-    /** The fate of a member whose run was not recorded, but was reported to have ended. */
+    /** Returns the status of a member whose run was not recorded, but was reported to have ended. */
     public static RunStatus statusOfReportedEnd(ObservedPod pod, boolean failed, String detail) {
         return pod.containers().stream()
                         .anyMatch(container -> container.runningId().isPresent())
@@ -181,7 +196,10 @@ public final class PodRunRules {
                 || !container.waitingReason().isEmpty();
     }
 
-    /** A container that its kubelet has lost track of may still run, so that report is not an end. */
+    /**
+     * Returns how a container ended, if that is known. One that the kubelet has lost track of may still run, so it does
+     * not count as ended.
+     */
     private static Optional<Termination> termination(Container container, String id) {
         return container.terminations().stream()
                 .filter(termination -> PodRun.shortened(termination.id()).equals(id)

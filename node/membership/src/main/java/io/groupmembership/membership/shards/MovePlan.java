@@ -21,26 +21,28 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * One round of moves. A shard counts for its heir if it has one, and otherwise for its owner.
+ * Computes one round of shard moves between <em>takers</em>, the members that accept shards. A shard counts for its
+ * transferee if it has one, and otherwise for its owner.
  *
  * <ol>
  *   <li>A shard that its taker avoids goes to the taker with the fewest that does not avoid it, if there is one.
  *   <li>Shards that count for no taker go to the takers with the fewest, the newest first. If no taker has room, they
- *       stay as they are. A free shard needs room now: recalled shards count while the taker holds them, and not
- *       while it waits for them.
- *   <li>If there are none, and counts differ by more than one, the fullest taker gives to the emptiest. At most a tenth of the shards are
- *       recalled for this at a time.
+ *       stay as they are. A free shard needs room now: recalled shards count while the taker holds them, and not while
+ *       it waits for them.
+ *   <li>If there are none, and counts differ by more than one, the fullest taker gives to the emptiest. At most a tenth
+ *       of the shards are recalled for this at a time.
  * </ol>
  *
- * <p>A taker is <em>suspect</em> if it avoids at least as many shards as work on it. It gets only shards for which no other
- * taker has room, so a broken machine does not try one shard after the other.
+ * <p>A taker is <em>suspect</em> if the shards that it avoids are at least as many as those that run on it without
+ * failing. It gets only shards for which no other taker has room, so a broken machine does not try one shard after the
+ * other.
  *
  * <p>It first decides how many shards each taker gives or gets, and then which, so that neighbours move together.
  */
 final class MovePlan {
     private static final int REBALANCE_DIVISOR = 10;
 
-    /** The fewest shards first, and among those the newest. */
+    /** Orders takers by their number of shards, and among equals puts the newest first. */
     private static final Comparator<Load> EMPTIEST =
             Comparator.<Load>comparingInt(load -> load.shards).thenComparingLong(load -> -load.incarnation);
 
@@ -58,7 +60,7 @@ final class MovePlan {
         /** How many of its shards are not recalled yet. */
         private int movable;
 
-        /** How many it holds now, also recalled ones. */
+        /** How many shards it owns now, including recalled ones. */
         private final int held;
 
         private int toGive;
@@ -105,8 +107,10 @@ final class MovePlan {
     private final Set<Integer> pinned = new HashSet<>();
 
     /**
-     * @param takers those that can get shards
-     * @param unavailable the incarnations of those that neither give nor get any for now
+     * Prepares a plan.
+     *
+     * @param takers the members that can get shards
+     * @param unavailable the incarnations of the takers that neither give nor get shards for now
      */
     MovePlan(ShardMap map, List<ShardSummary.Taker> takers, Set<Long> unavailable) {
         this.map = map;
@@ -122,7 +126,7 @@ final class MovePlan {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
         List<Integer> unwanted = new ArrayList<>();
-        // shards that run keep their room before those that are only expected
+        // count settled shards first, so that shards in transit can't displace them
         count(false, free, misplaced, unwanted);
         count(true, free, misplaced, unwanted);
         if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) + placeElsewhere(unwanted) == 0) {
@@ -135,7 +139,7 @@ final class MovePlan {
                 .toList();
     }
 
-    /** Collects the shards that count for no taker, or for one that avoids them. */
+    /** Counts shards for their takers, and collects those that have no taker, or one that avoids them. */
     private void count(boolean isRecalled, List<Integer> free, List<Integer> misplaced, List<Integer> unwanted) {
         for (int shard = 0; shard < map.summary().count(); shard++) {
             if (isRecalled != (map.transferee(shard) != 0)) {
@@ -154,7 +158,7 @@ final class MovePlan {
         }
     }
 
-    /** Returns for how many of these shards there is room. */
+    /** Assigns these shards to the takers that have room, and returns how many fit. */
     private int place(List<Integer> shards, Predicate<Load> hasRoom) {
         PriorityQueue<Load> open = new PriorityQueue<>(NEEDIEST);
         loads.values().stream().filter(hasRoom).forEach(open::add);
@@ -170,7 +174,7 @@ final class MovePlan {
         return placed;
     }
 
-    /** Returns how many of these shards move. */
+    /** Assigns each shard to a taker that does not avoid it, and returns how many move. */
     private int placeElsewhere(List<Integer> unwanted) {
         NavigableSet<Load> open = new TreeSet<>(EMPTIEST);
         loads.values().stream()

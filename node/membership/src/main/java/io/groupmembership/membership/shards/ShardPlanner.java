@@ -18,13 +18,13 @@ import java.util.stream.LongStream;
  * Plans the moves of one group's shards, on the Raft leader.
  *
  * <p>A new taker is a <em>spare</em> for 15 s: it gets shards that need an owner, but none for balance. In a roll-out
- * it is therefore still empty when an old member goes, and inherits exactly its share. If all takers are that new, as in
- * a cold start, none is a spare.
+ * it is therefore still empty when an old member goes, and inherits exactly its share. If all takers are that new, as
+ * in a cold start, none is a spare.
  *
  * <p>A taker that {@link TransfereeCheck} finds unavailable keeps its shards, and gets no more.
  *
- * <p>If a plan is the same as the last one, that one had no effect. It is repeated only after a second, so that it
- * can't flood the log. Not thread-safe.
+ * <p>If a plan is the same as the last one, that one had no effect. It is retried only after a second, so that it can't
+ * flood the log. Not thread-safe.
  */
 public class ShardPlanner {
     static final long SPARE_NANOS = 15_000_000_000L;
@@ -42,7 +42,7 @@ public class ShardPlanner {
         this.transferees = transferees;
     }
 
-    /** Call this after each change, and when it {@link #isDue}. Returns nothing if the group is at rest. */
+    /** Returns the moves to propose now, if any. Call this after each change, and when it {@link #isDue}. */
     public List<Command.ShardMove> plan(ShardMap map, long nowNanos) {
         List<ShardSummary.Taker> takers = map.summary().takers().stream()
                 .filter(taker -> taker.capacity() > 0)
@@ -60,10 +60,10 @@ public class ShardPlanner {
                 ? List.of()
                 : new MovePlan(map, takers, unavailable).moves(spares.size() == takers.size() ? Set.of() : spares);
         List<Command.ShardMove> moves = planWithout.apply(Set.of());
-        // the heir of a recalled shard may fail while the owner is stopping
+        // the transferee of a recalled shard may fail while the owner is stopping
         boolean isAtRest = moves.isEmpty() && map.summary().recalled() == 0;
         if (!isAtRest) {
-            // this also probes heirs that are reported, because they may have recovered
+            // this also probes transferees that are reported, because they may have recovered
             boolean _ = checkAll(
                     LongStream.concat(
                             transfereesOf(moves),
@@ -95,7 +95,10 @@ public class ShardPlanner {
         return moves.stream().mapToLong(Command.ShardMove::transferee);
     }
 
-    /** Checks all of these at once. */
+    /**
+     * Returns whether all these members are available. It does not stop at the first that is not, so that their probes
+     * run in parallel.
+     */
     private boolean checkAll(LongStream incarnations, List<ShardSummary.Taker> takers, long nowNanos) {
         Set<Long> wanted = incarnations.boxed().collect(Collectors.toSet());
         boolean all = true;
@@ -106,7 +109,10 @@ public class ShardPlanner {
         return all;
     }
 
-    /** Whether a proposal may have been lost, a spare's time may be over, or an heir may have failed or recovered. */
+    /**
+     * Returns whether it is time to plan again, because a proposal may have been lost, a spare's time may be over, or a
+     * transferee may have failed or recovered.
+     */
     public boolean isDue(long nowNanos) {
         return dueNanos.isPresent() && nowNanos - dueNanos.getAsLong() >= 0;
     }

@@ -15,10 +15,11 @@ import java.util.UUID;
 /**
  * Creates the initial state of a new cluster from a backup.
  *
- * <p>Groups with their policies, shard counts and view numbers, values, limits, removal records and past leaders are kept. Members are not: their leases
- * were granted by nodes of the old cluster, and their keys are derived from its secrets. Each gets a removal record
- * that says that it must join again; kept members do so by themselves, with their changes. The recovery epoch is a later one, so all further numbers are larger than any that
- * the old cluster used after the backup; watchers start over, and values have new versions.
+ * <p>Groups with their policies, shard counts and view numbers, values, limits, removal records and past leaders are
+ * kept. Members are not: their leases were granted by nodes of the old cluster, and their keys are derived from its
+ * secrets. Each gets a removal record that says that it must join again; kept members do so by themselves, with their
+ * changes. The recovery epoch is a later one, so all further numbers are larger than any that the old cluster used
+ * after the backup; watchers start over, and values have new versions.
  */
 public final class BackupRestore {
     /** Stands for a node in these removal records, because no node committed the removals. */
@@ -34,9 +35,9 @@ public final class BackupRestore {
     /**
      * Returns the state of the new cluster; equal arguments give equal states. Don't use the backup's state afterwards.
      *
-     * @param clusterId of the new cluster
-     * @param recoveryEpoch of the new cluster
-     * @param atMillis the time at which the new cluster was created, for people
+     * @param clusterId the id of the new cluster
+     * @param recoveryEpoch the epoch of the new cluster
+     * @param atMillis the time at which the new cluster was created, for display
      * @throws IllegalArgumentException if the epoch is not a later one, or the cluster is the same
      */
     public static MembershipState of(MembershipState backup, UUID clusterId, long recoveryEpoch, long atMillis) {
@@ -64,7 +65,7 @@ public final class BackupRestore {
                 store,
                 MembershipState.Rules.DEFAULT);
         state.raiseLevel(backup.level());
-        // not as managed: the new cluster may have no manager that could change them
+        // restore the limits as unmanaged, because the new cluster may have no manager that could change them
         state.tables()
                 .namespaces()
                 .limits()

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class BatchResultCache {
     static final int MAX_ORIGINS = 64;
 
-    /** More batches than an origin may have in progress. */
+    /** The maximum number of batches kept for one origin, which is more than it may have in flight. */
     static final int MAX_BATCHES_PER_ORIGIN = 4_096;
 
-    /** More results than all live origins may have in progress together. */
+    /** The maximum number of results kept, which is more than all live origins may have in flight together. */
     static final int MAX_RESULTS = 1_000_000;
 
-    /** Least recently active first. */
+    /** The origins by id, with the least recently active first. */
     private final Map<Long, Origin> origins = new LinkedHashMap<>();
 
     private long count;
@@ -129,7 +129,7 @@ final class BatchResultCache {
         return weight;
     }
 
-    /** All origins, the least recently active first. */
+    /** Returns all origins, the least recently active first. */
     Collection<Map.Entry<Long, Origin>> all() {
         return origins.entrySet();
     }

@@ -24,7 +24,11 @@ final class ChangeHistory {
     private long bytes;
     private long forgottenUpTo;
 
-    /** @param forgottenUpTo the position of the newest change that is not in the history */
+    /**
+     * Creates an empty history.
+     *
+     * @param forgottenUpTo the position of the newest change that is not in the history
+     */
     ChangeHistory(long forgottenUpTo) {
         this.forgottenUpTo = forgottenUpTo;
     }
@@ -53,7 +57,7 @@ final class ChangeHistory {
     }
 
     /**
-     * The changes that lead from a view of a group to its current one.
+     * Returns the changes that lead from a view of a group to its current one.
      *
      * @return empty if the history does not reach back that far, or the group never had this view
      */
@@ -77,7 +81,7 @@ final class ChangeHistory {
         return changes.size() == currentView - view ? Optional.of(changes.reversed()) : Optional.empty();
     }
 
-    /** The change that made this view. A recent one is found quickly. */
+    /** Returns the change that made this view. A recent one is found quickly. */
     Optional<ViewChange> find(GroupKey group, long view) {
         return Stream.ofNullable(byGroup.get(group))
                 .flatMap(changes -> changes.reversed().stream())
@@ -86,7 +90,7 @@ final class ChangeHistory {
                 .filter(change -> change.view() == view);
     }
 
-    /** The changes of all groups after a position; empty if the history does not reach back that far. */
+    /** Returns the changes of all groups after a position; empty if the history does not reach back that far. */
     Optional<List<ViewChange>> sincePosition(long position, long newest) {
         if (position < forgottenUpTo || position > newest) {
             return Optional.empty();
@@ -102,7 +106,7 @@ final class ChangeHistory {
         return Optional.of(changes.reversed());
     }
 
-    /** The newest changes, in log order. */
+    /** Returns the newest changes, in log order. */
     List<ViewChange> latest(int max) {
         return all.stream().skip(Math.max(0, all.size() - max)).toList();
     }

@@ -6,9 +6,12 @@ import io.groupmembership.membership.Result;
 import java.util.List;
 import java.util.Optional;
 
-/** The ids that join drained. Each is an empty entry of the key-value store, under a key that no client can use. */
+/**
+ * Stores the member ids whose drain is kept, so that they join drained. Each is an empty entry of the key-value store,
+ * under a key that no client can use.
+ */
 record DrainTable(KvStore store) {
-    /** No namespace can begin like this. */
+    /** The prefix of these keys. No namespace can begin with it. */
     static final String PREFIX = "_drained/";
 
     private static final byte[] EMPTY = {};
@@ -37,7 +40,10 @@ record DrainTable(KvStore store) {
         return has(group, memberId) ? Optional.empty() : store.refusalIfFull(key(group, memberId), EMPTY);
     }
 
-    /** An application may undo drains when it starts. It names its incarnation, and must not undo one that is kept. */
+    /**
+     * Removes a member's own attempt to undo a kept drain from the command. An application may undo drains when it
+     * starts, and such a request is recognized because it names the incarnation.
+     */
     Command.Amend withoutOwnUndo(Command.Amend amend) {
         return amend.incarnation().isEmpty()
                         || !amend.amendments().contains(UNDO)
@@ -52,7 +58,7 @@ record DrainTable(KvStore store) {
                                 .toList());
     }
 
-    /** Returns whether the amendment keeps a drain, or undoes one that was kept. */
+    /** Stores or deletes a kept drain as the command requires, and returns whether it did either. */
     boolean apply(Command.Amend amend) {
         String key = key(amend.group(), amend.memberId());
         if (amend.keepsDrain()) {

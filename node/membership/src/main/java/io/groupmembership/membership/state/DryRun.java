@@ -31,7 +31,10 @@ final class DryRun extends MemberRules {
         this.tables = tables;
     }
 
-    /** The result of a command above the first level that changes nothing. Otherwise empty. */
+    /**
+     * Returns the result of a command that would change nothing, and otherwise empty. Only commands that can need a
+     * level above 1 are checked.
+     */
     Optional<Result> resultIfUnchanged(Command command) {
         return switch (command) {
             case Command.Join join -> resultOf(join);
@@ -88,7 +91,7 @@ final class DryRun extends MemberRules {
                 : Optional.empty();
     }
 
-    /** Does not advance the counter. */
+    /** Returns the next order without advancing the counter. */
     @Override
     long nextOrder() {
         return tables.sequence().lastIncarnation() + 1;

@@ -26,12 +26,12 @@ final class EpochSequence {
         return joins;
     }
 
-    /** The number for a count of this epoch. */
+    /** Returns the number for a count of this epoch. */
     long of(long count) {
         return (recoveryEpoch << EPOCH_SHIFT) + count;
     }
 
-    /** The latest incarnation, which is also the largest. */
+    /** Returns the latest incarnation, which is also the largest. */
     long lastIncarnation() {
         return of(joins);
     }

@@ -32,7 +32,11 @@ final class GroupState {
     /** The last known next in line, cached because each change asks for it, and the search may visit all members. */
     private Optional<Member> cachedNextInLine = Optional.empty();
 
-    /** @param view the number before this group's first view */
+    /**
+     * Creates an empty group.
+     *
+     * @param view the number before this group's first view
+     */
     GroupState(GroupKey key, long view, long changedAtMillis, long changedAtIndex) {
         this.key = key;
         this.view = view;
@@ -52,12 +56,12 @@ final class GroupState {
         return view;
     }
 
-    /** The time of the last change, by the clock of the node that led then: for people. */
+    /** Returns the time of the last change, by the clock of the Raft leader. It is only displayed. */
     long changedAtMillis() {
         return changedAtMillis;
     }
 
-    /** The index of the log entry of the last change: for rules. */
+    /** Returns the log index of the last change, which rules use instead of the time. */
     long changedAtIndex() {
         return changedAtIndex;
     }
@@ -68,7 +72,7 @@ final class GroupState {
         changedAtIndex = atIndex;
     }
 
-    /** Makes the present and all later view numbers larger than this. */
+    /** Makes the current and all later view numbers larger than this. */
     void raiseView(long floor) {
         view = Math.max(view, floor) + 1;
     }
@@ -85,7 +89,7 @@ final class GroupState {
         ownPolicy = policy;
     }
 
-    /** Null unless the group has shards, or a member asks for some. */
+    /** Returns the shards, or null if the group has none and no member requests any. */
     @Nullable ShardState shards() {
         return shards;
     }
@@ -99,7 +103,10 @@ final class GroupState {
         shards = restored;
     }
 
-    /** Call this after a command has changed the shards, or who may get them. */
+    /**
+     * Completes a change of the shards, and emits its events. Call this after a command has changed the shards, or who
+     * may get them.
+     */
     void publishShardChanges(ApplyContext context, EpochSequence sequence) {
         if (shards != null) {
             Set<Long> changed = shards.finishChanges(context.entry().leaderMillis());
@@ -109,12 +116,12 @@ final class GroupState {
         }
     }
 
-    /** The shards that count against limits: while their number changes, the larger one. */
+    /** Returns the shards that count against limits: while their number changes, the larger one. */
     int shardCount() {
         return shards == null ? 0 : Math.max(shards.count(), shards.nextCount());
     }
 
-    /** The heartbeats of its members with three seats, in the unit of {@link SeatHeartbeatBudget}. */
+    /** Returns the heartbeats of its members with three seats, in the unit of {@link SeatHeartbeatBudget}. */
     long heartbeatParts() {
         return heartbeatParts;
     }
@@ -123,19 +130,22 @@ final class GroupState {
         heartbeatParts += parts;
     }
 
-    /** Call this after a change of the members, the policy or the number of shards. */
+    /**
+     * Updates the group's share of its namespace's usage. Call this after a change of the members, the policy or the
+     * number of shards.
+     */
     void updateUsage(NamespaceTable namespaces) {
         Usage before = counted;
         counted = new Usage(0, 1, isBlank() ? 0 : 1, members.size(), shardCount(), heartbeatParts);
         namespaces.count(key.namespace(), before, counted);
     }
 
-    /** Call this when the group is dropped. */
+    /** Subtracts the group from its namespace's usage. Call this when the group is dropped. */
     void releaseUsage(NamespaceTable namespaces) {
         namespaces.count(key.namespace(), counted, Usage.NONE);
     }
 
-    /** Whether only its view number would be lost if this group were dropped. */
+    /** Returns whether only its view number would be lost if this group were dropped. */
     boolean isBlank() {
         return members.size() == 0 && ownPolicy.isEmpty() && shards == null;
     }
@@ -160,7 +170,10 @@ final class GroupState {
         return line.values().stream().skip(1).toList();
     }
 
-    /** Like the leader, it stays the same as long as it keeps its order, and does not move up. */
+    /**
+     * Returns the incarnation of the first standby, or 0. The cached one is valid while it keeps its order and has not
+     * become the leader.
+     */
     long nextInLine() {
         Optional<Member> found = cachedNextInLine
                 .flatMap(last ->
@@ -171,7 +184,7 @@ final class GroupState {
         return found.map(Member::incarnation).orElse(0L);
     }
 
-    /** The memberId of the member that leads. */
+    /** Returns the memberId of the member that leads. */
     Optional<String> leaderId() {
         Optional<Member> leader = leader();
         if (leader.isPresent() && cachedLeaderId == null) {
@@ -181,8 +194,8 @@ final class GroupState {
     }
 
     /**
-     * The member with the smallest order. New orders are larger than all earlier ones, so the leader stays the same as
-     * long as it keeps its order.
+     * Returns the member with the smallest order. New orders are larger than all earlier ones, so the leader stays the
+     * same as long as it keeps its order.
      */
     Optional<Member> leader() {
         if (cachedLeader != null) {

@@ -37,7 +37,7 @@ final class GroupTable {
         return groups.values();
     }
 
-    /** A copy, so that the caller may drop them. */
+    /** Returns a namespace's groups in a new list, so that the caller may drop them while it iterates. */
     List<GroupState> of(String namespace) {
         return groups.tailMap(new GroupKey(namespace, "")).values().stream()
                 .takeWhile(group -> group.key().namespace().equals(namespace))
@@ -72,7 +72,7 @@ final class GroupTable {
         memberCount += members;
     }
 
-    /** New groups, and groups that are created again, start with view numbers above this. */
+    /** Returns the number above which the views of new and recreated groups start. */
     long viewFloor() {
         return viewFloor;
     }
@@ -89,7 +89,10 @@ final class GroupTable {
         group.updateUsage(namespaces);
     }
 
-    /** The group, or a new one that is not in the table yet; empty if the table is full and no group can be dropped. */
+    /**
+     * Returns the group, or a new one that is not in the table yet; empty if the table is full and no group can be
+     * dropped.
+     */
     Optional<GroupState> getOrNew(GroupKey key, ApplyContext context) {
         GroupState group = groups.get(key);
         if (group != null) {

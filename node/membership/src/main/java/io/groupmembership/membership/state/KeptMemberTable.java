@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * The entries of kept members in the key-value store, under keys that no client can use.
  *
- * <p>From {@code FormatLevel.KEEPING} on, an entry follows its member: it gets the member's changes when the member is
+ * <p>From {@code FormatLevel.LEVEL_4} on, an entry follows its member: it gets the member's changes when the member is
  * removed, and it is deleted when the member leaves or another takes its name. Below that level only commands of the
  * store change it, because older nodes must arrive at the same state.
  *
@@ -25,10 +25,10 @@ import java.util.Optional;
  * </pre>
  */
 final class KeptMemberTable {
-    /** No namespace can begin like this. */
+    /** The prefix of these keys. No namespace can begin with it. */
     static final String PREFIX = "_kept/";
 
-    /** No packed spec begins with this. */
+    /** Marks a value that has flags. No packed spec begins with this byte. */
     private static final byte HELD_BACK = (byte) 255;
 
     private static final int DRAINED = 1;
@@ -49,7 +49,7 @@ final class KeptMemberTable {
         return PREFIX + namespace + "/";
     }
 
-    /** From now on, entries follow their members. */
+    /** Makes joins and removals update the entries from now on. */
     void enableTracking() {
         tracking = true;
     }
@@ -63,7 +63,7 @@ final class KeptMemberTable {
         return store.get(key).map(entry -> decode(key, entry));
     }
 
-    /** The entry with this name, if it has the same addresses too. */
+    /** Returns the entry with this name, if it has the same addresses too. */
     Optional<KeptMember> find(GroupKey group, MemberSpec spec) {
         return find(group, spec.memberId()).filter(kept -> kept.spec().equalsIgnoringMetadata(spec));
     }
@@ -86,13 +86,21 @@ final class KeptMemberTable {
         return find(group, spec).filter(kept -> kept.spec().equals(spec)).isPresent();
     }
 
-    /** A member that is kept already needs no room in the store, but its namespace's limit applies if it grows. */
+    /**
+     * Returns the refusal if there is no room to keep the member. A member that is kept already needs no room in the
+     * store, but its namespace's limit applies if it grows.
+     */
     Optional<Result> refusalIfFull(GroupKey group, MemberSpec spec) {
         return store.refusalIfFull(key(group, spec.memberId()), spec.packed())
                 .filter(lack -> find(group, spec).isEmpty() || !lack.equals(KvStore.FULL));
     }
 
-    /** @param created whether the membership is new; its entry then gets a version that no late deletion names */
+    /**
+     * Stores a member's entry.
+     *
+     * @param created whether the membership is new; its entry then gets a new version, so that a late deletion of the
+     *     old one fails
+     */
     void keep(GroupKey group, MemberSpec spec, boolean created) {
         if (created || !has(group, spec)) {
             store.write(key(group, spec.memberId()), spec.packed());

@@ -15,15 +15,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Members without an agent that rejoin when they answer again, because nobody else would notice their removal. {@link
- * KeptMemberTable} stores them. This class tells who is waited for, and has the commands of the levels below {@link
- * FormatLevel#LEVEL_4}.
+ * Queries and commands for <em>kept members</em>: members without an agent that the nodes rejoin when they answer
+ * again, because nobody else would notice their removal. {@link KeptMemberTable} stores them. This class tells who is
+ * waited for, and has the commands of the levels below {@link FormatLevel#LEVEL_4}.
  */
 public final class KeptMembers {
     /** No member has this incarnation, so a joiner that names it replaces nobody. */
     private static final OptionalLong NOBODY = OptionalLong.of(Long.MAX_VALUE);
 
     /**
+     * The stored record of a kept member.
+     *
      * @param key the key of its entry
      * @param version the version of its entry
      * @param heldBack present if it was drained or not ready when it was removed
@@ -34,7 +36,7 @@ public final class KeptMembers {
     /** The state of a kept member. */
     public enum Status {
         PRESENT,
-        /** Removed as crashed, or by a restore or a recovery: it rejoins when it answers. */
+        /** It was removed as crashed, or by a restore or a recovery: it rejoins when it answers. */
         AWAITED,
         /** It has left, or another member has its name: it is no longer kept. */
         ENDED
@@ -42,7 +44,7 @@ public final class KeptMembers {
 
     private KeptMembers() {}
 
-    /** Keeps a member that has joined, at any format level. */
+    /** Returns the command that keeps a member that has joined, at any format level. */
     public static Command keep(GroupKey group, MemberSpec spec) {
         return new Command.KvPut(KeptMemberTable.key(group, spec.memberId()), spec.packed(), new KvCondition.Always());
     }
@@ -51,15 +53,15 @@ public final class KeptMembers {
         return new Command.KvDelete(KeptMemberTable.key(group, memberId), new KvCondition.Always());
     }
 
-    /** Deletes this entry, but not that of a later join. */
+    /** Returns the command that deletes this entry, but not that of a later join. */
     public static Command forget(KeptMember kept) {
         return new Command.KvDelete(kept.key(), new KvCondition.VersionIs(kept.version()));
     }
 
     /**
-     * The command that lets a member rejoin; empty if it is no longer waited for. It never raises the format level,
-     * because no caller has asked for it. The older form too needs a free name, but can't check that the member is
-     * still kept.
+     * Returns the command that lets a member rejoin; empty if it is no longer waited for. It never raises the format
+     * level, because no caller has asked for it. The older form too needs a free name, but can't check that the member
+     * is still kept.
      */
     public static Optional<Command> rejoin(MembershipState state, KeptMember probed) {
         return state.tables()
@@ -76,7 +78,7 @@ public final class KeptMembers {
     }
 
     /**
-     * The kept members after a key, in the order of their keys.
+     * Returns the kept members after a key, in the order of their keys.
      *
      * @param after the last key to skip; empty to start at the beginning
      */
@@ -104,7 +106,7 @@ public final class KeptMembers {
                 : Status.AWAITED;
     }
 
-    /** Whether nobody asked for this removal. */
+    /** Returns whether a kept member rejoins after this removal, which it does if nobody requested it. */
     static boolean rejoinsAfter(LeaveReason reason, Evidence evidence) {
         return reason == LeaveReason.CRASHED
                 || (reason == LeaveReason.EVICTED

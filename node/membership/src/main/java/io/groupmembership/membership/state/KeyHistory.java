@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The latest changes of keys, which watchers resume from; bounded. It is not part of snapshots, and no command reads it.
- * So nodes may differ in how far it goes back, and it works at every format level.
+ * The latest changes of keys, which watchers resume from; bounded. It is not part of snapshots, and no command reads
+ * it. So nodes may differ in how far it goes back, and it works at every format level.
  */
 final class KeyHistory {
     static final int MAX_CHANGES = 16_384;
@@ -21,7 +21,11 @@ final class KeyHistory {
     private KeyPosition last = KeyPosition.NONE;
     private long bytes;
 
-    /** @param value empty for a deletion */
+    /**
+     * Records a change, and drops the oldest ones if the history is full.
+     *
+     * @param value empty for a deletion
+     */
     void add(long entry, String key, Optional<KvEntry> value) {
         last = new KeyPosition(entry, last.entry() == entry ? last.changes() + 1 : 1);
         if (!last.isAfter(forgottenUpTo)) {
@@ -38,14 +42,14 @@ final class KeyHistory {
         }
     }
 
-    /** Makes all watchers start over that have not seen the whole entry. */
+    /** Clears the history. Watchers that have not seen all of this entry must start over. */
     void forgetUpTo(long entry) {
         changes.clear();
         bytes = 0;
         forgottenUpTo = KeyPosition.endOf(entry);
     }
 
-    /** Empty if some of them are forgotten. */
+    /** Returns the changes after a position, or empty if some of them were dropped. */
     Optional<Collection<KeyChange>> after(KeyPosition position) {
         return forgottenUpTo.isAfter(position)
                 ? Optional.empty()

@@ -10,8 +10,9 @@ import java.util.Optional;
 /**
  * How a command changes the key-value store.
  *
- * <p>A token leads exactly while the group's view names its member as the leader. So a leader that is drained or revoked
- * may still write until the lead moves on, and no write of it comes after the first write of its successor.
+ * <p>A leader's token is valid exactly while the group's view names its member as the leader. So a leader that is
+ * drained or revoked may still write until the lead moves on, and no write of it comes after the first write of its
+ * successor.
  */
 class KeyRules {
     private static final Result NOT_LEADER = new Result.Refused(Result.Refusal.NOT_LEADER, 0);
@@ -41,7 +42,10 @@ class KeyRules {
         return refusalOf(command).orElseGet(() -> write(command.write(), context));
     }
 
-    /** The token is checked first: a former leader must stop, and not try again with another version. */
+    /**
+     * Returns why the write is refused, if it is. The token is checked first: a former leader must stop, and not try
+     * again with another version.
+     */
     Optional<Result> refusalOf(Command.IfLeader command) {
         return leads(command.group(), command.token())
                 ? tables.store().refusalOf(command.write())
@@ -52,7 +56,7 @@ class KeyRules {
         return refusalOf(command).orElseGet(() -> write(command.write(), context));
     }
 
-    /** The owner of a recalled shard may write until it releases it. */
+    /** Returns why the write is refused, if it is. The owner of a recalled shard may write until it releases it. */
     Optional<Result> refusalOf(Command.IfOwner command) {
         boolean owns = tables.groups()
                 .find(command.group())

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a watcher of keys has received. This is all that a node keeps for it, however slowly it reads.
+ * Tracks what a watcher of keys has received, and computes its next events. This is all that a node keeps for it,
+ * however slowly it reads.
  *
- * <p>Invariant: the watcher has its keys up to {@code listedUpTo} as they were at {@code position}. Each step first sends
- * the later changes of those keys, and then lists more keys as they are now. So a list of any size needs no copy of the
- * store, and when it ends, the watcher has the state of one moment.
+ * <p>Invariant: the watcher has its keys up to {@code listedUpTo} as they were at {@code position}. Each step first
+ * sends the later changes of those keys, and then lists more keys as they are now. So a list of any size needs no copy
+ * of the store, and when it ends, the watcher has the state of one moment.
  *
  * @param listedUpTo the last key that was listed, while the list is not complete
  */
@@ -29,12 +30,16 @@ public record KeyWatchCursor(Selection selection, KeyPosition position, Optional
         }
     }
 
-    /** What a watcher is told. It can resume only from an event that has a position. */
+    /** An event for a watcher. It can resume only from an event that has a position. */
     public sealed interface Event {
         /** The watcher forgets what it has: a list of all its keys follows. */
         record Reset() implements Event {}
 
-        /** @param entry empty if the key was deleted */
+        /**
+         * A key was written, listed or deleted.
+         *
+         * @param entry empty if the key was deleted
+         */
         record Changed(String key, Optional<KvEntry> entry, Optional<KeyPosition> position) implements Event {}
 
         /** The list is complete. */
@@ -42,22 +47,32 @@ public record KeyWatchCursor(Selection selection, KeyPosition position, Optional
     }
 
     /**
+     * One batch of events.
+     *
      * @param next the cursor of a watcher that has received the events
      * @param more whether the state has more for it
      */
     public record Step(List<Event> events, KeyWatchCursor next, boolean more) {}
 
-    /** @param position of the last event that the watcher has, or {@link KeyPosition#NONE} */
+    /**
+     * Creates the cursor of a watcher that starts or resumes.
+     *
+     * @param position the position of its last event, or {@link KeyPosition#NONE}
+     */
     public KeyWatchCursor(Selection selection, KeyPosition position) {
         this(selection, position, Optional.empty());
     }
 
-    /** Only if none of its keys has changed between its position and that one. */
+    /** Returns a cursor at the later position. Use it only if no watched key has changed in between. */
     public KeyWatchCursor skipTo(KeyPosition later) {
         return later.isAfter(position) ? new KeyWatchCursor(selection, later, listedUpTo) : this;
     }
 
-    /** @param bytes the step ends with the event that reaches this size */
+    /**
+     * Returns the watcher's next events.
+     *
+     * @param bytes the step ends with the event that reaches this size
+     */
     public Step step(MembershipState state, int bytes) {
         KeyPosition now = state.keyPosition();
         Optional<Collection<KeyChange>> changes = state.keyChangesAfter(position);

@@ -28,12 +28,15 @@ final class KvStore {
         this.lastVersion = lastVersion;
     }
 
-    /** Where this store counts its keys. It is created here, because a store is filled before the rest of its state. */
+    /**
+     * Returns the table in which this store counts its keys. It is created here, because a store is filled before the
+     * rest of its state.
+     */
     NamespaceTable namespaces() {
         return namespaces;
     }
 
-    /** Why a write would change nothing; empty if it would take effect. */
+    /** Returns why a write would change nothing; empty if it would take effect. */
     Optional<Result> refusalOf(Command.KvWrite write) {
         KvEntry before = entries.get(write.key());
         long version = before == null ? 0 : before.version();
@@ -46,7 +49,7 @@ final class KvStore {
         return before == null ? Optional.of(new Result.Refused(Result.Refusal.KEY_NOT_FOUND, 0)) : Optional.empty();
     }
 
-    /** The refusal by the limit of the key's namespace, or by that of the store. */
+    /** Returns the refusal if the value would exceed the limit of its namespace or of the store. */
     Optional<Result> refusalIfFull(String key, byte[] value) {
         long more = growth(key, entries.get(key), value);
         return namespaceOf(key)
@@ -121,7 +124,7 @@ final class KvStore {
         return entries.size();
     }
 
-    /** The number of keys that clients have written. */
+    /** Returns the number of keys that clients have written. */
     int clientKeyCount() {
         return entries.size() - internalKeys;
     }
@@ -135,7 +138,10 @@ final class KvStore {
         namespaceOf(key).ifPresent(namespace -> namespaces.count(namespace, Usage.NONE, Usage.ofKeys(more)));
     }
 
-    /** The record of a kept member or drain belongs to its namespace. Other records of the nodes belong to none. */
+    /**
+     * Returns the namespace that a key counts against. The record of a kept member or drain belongs to its namespace.
+     * Other records of the nodes belong to none.
+     */
     static Optional<String> namespaceOf(String key) {
         int start =
                 key.startsWith(KeptMemberTable.PREFIX) || key.startsWith(DrainTable.PREFIX) ? key.indexOf('/') + 1 : 0;
@@ -149,7 +155,10 @@ final class KvStore {
         return size(key, value) - (before == null ? 0 : size(key, before.value()));
     }
 
-    /** No namespace begins like this, so clients can't use such a key. */
+    /**
+     * Returns whether the key is reserved for the nodes. No namespace begins with an underscore, so clients can't use
+     * it.
+     */
     private static boolean isInternal(String key) {
         return key.startsWith("_");
     }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a chosen member, the heir, gets the lead.
+ * Applies the command that gives the lead to a chosen member, the transferee.
  *
- * <p>The rule: a member's order is its token, so the heir never moves forward. The standbys ahead of it go to the back
+ * <p>A member's order is its token, so the transferee never moves forward. The standbys ahead of it go to the back
  * instead; none of them has led with its order. The leader is only asked to yield, and keeps the lead until its agent
  * gives it up. So a wrong or late command costs a handover, but never makes two leaders.
  */
@@ -33,7 +33,7 @@ class LeadRules {
             Member transferee = group.members().find(move.memberId()).orElseThrow();
             ViewBuilder next = new ViewBuilder(tables, group, context);
             if (transferee.equals(leader)) {
-                // an agent that has heard of the request hands over all the same
+                // cancel the request to yield; an agent that has already seen it hands over anyway
                 next.amend(leader.leading(leader.eligibility().yielding(false)));
             } else {
                 makeNext(transferee, ahead(group, transferee), next);
@@ -58,7 +58,10 @@ class LeadRules {
         }
     }
 
-    /** An agent asks for its new order itself, because the oldest ones would go on with their incarnation as token. */
+    /**
+     * Returns the member without its place in line. One without an agent gets a new order at once. An agent must
+     * request one, because the oldest agents would keep using their incarnation as the token.
+     */
     final Member sendToBack(Member member) {
         long order = member.spec().hasAgent()
                 ? LeadEligibility.NEVER
@@ -66,7 +69,7 @@ class LeadRules {
         return member.leading(member.eligibility().withOrder(order));
     }
 
-    /** The result of a command that is refused or has no effect. */
+    /** Returns the result of a command that is refused or has no effect. */
     final Optional<Result> resultIfUnchanged(Command.MoveLead move) {
         GroupState group = tables.groups().get(move.group());
         Member transferee =
@@ -93,7 +96,7 @@ class LeadRules {
         if (move.now()) {
             changes = transferee.equals(leader) ? yields : ahead > 0 || !yields;
         } else {
-            // while the leader yields, the line is as somebody has asked for
+            // while the leader yields, keep the order that the handover's request has set
             changes = ahead > 0 && !yields;
         }
         return changes ? Optional.empty() : Optional.of(done(group, transferee));
@@ -109,7 +112,7 @@ class LeadRules {
         return member.eligibility().unready() && member.isHeldBack() ? Refusal.NOT_READY : Refusal.NO_TOKEN;
     }
 
-    /** The standbys that would lead before the heir; at most one more than the limit. */
+    /** Returns the standbys that would lead before the transferee; at most one more than the limit. */
     private static List<Member> ahead(GroupState group, Member transferee) {
         long token = group.leader().orElseThrow().leadOrder();
         List<Member> ahead = new ArrayList<>();

@@ -36,7 +36,7 @@ final class LimitTable {
         return managed;
     }
 
-    /** All limits, by namespace and kind. */
+    /** Returns all limits, by namespace and kind. */
     List<NamespaceLimitSetting> settings() {
         List<NamespaceLimitSetting> settings = new ArrayList<>();
         new TreeMap<>(limits)
@@ -52,7 +52,7 @@ final class LimitTable {
         });
     }
 
-    /** Skips the checks, for limits that a snapshot or a backup has. */
+    /** Sets limits without checking them, as needed for those from a snapshot or a backup. */
     void set(Command.PutLimits put) {
         limits = after(put);
         managed = put.replacesAll() && !limits.isEmpty();

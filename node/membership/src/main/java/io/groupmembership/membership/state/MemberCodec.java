@@ -139,7 +139,7 @@ public final class MemberCodec {
                 List.of());
     }
 
-    /** The slot is written plus one, so that 0 stands for no node. */
+    /** Writes the fields of an {@link Assignment}. The slot is written plus one, so that 0 stands for no node. */
     static void writeAssignment(WireWriter out, Member member, boolean withEligibility) {
         out.putLong(member.incarnation()).putSize(member.assignmentEpoch()).putSize(member.monitorSlot() + 1);
         if (withEligibility) {

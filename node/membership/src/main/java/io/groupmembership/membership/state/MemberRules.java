@@ -85,7 +85,9 @@ class MemberRules {
                 && !current.spec().equals(joiner.spec());
     }
 
-    /** The result has the form of a join's, like that of the older command. */
+    /**
+     * Lets a kept member rejoin. The result has the same form as that of the join that lower format levels use instead.
+     */
     Result rejoin(Command.Rejoin rejoin, ApplyContext context) {
         return new Result.Joins(List.of(tables.kept()
                 .find(rejoin.group(), rejoin.probed())
@@ -131,7 +133,7 @@ class MemberRules {
     }
 
     /**
-     * The result of a join that is refused or repeated; empty for any other.
+     * Returns the result of a join that is refused or repeated; empty for any other.
      *
      * @param current the member that has the joiner's id
      */
@@ -169,7 +171,10 @@ class MemberRules {
                 : Optional.empty();
     }
 
-    /** A joiner that takes another's place is refused only if it needs seats that the other does not have. */
+    /**
+     * Returns the refusal if the join would exceed a limit of the namespace. A joiner that takes another's place is
+     * refused only if it needs seats that the other does not have.
+     */
     private Optional<Result> refusalByNamespace(MemberSpec joiner, @Nullable Member replaced, ViewBuilder next) {
         GroupState group = next.group();
         String namespace = group.key().namespace();
@@ -190,7 +195,10 @@ class MemberRules {
         return needsSeats(joiner, group) && !tables.groups().seatLoad().hasRoomForMember(group.policy());
     }
 
-    /** A joiner replaces only the incarnation that it names. Without one it never replaces a member with an agent. */
+    /**
+     * Returns whether the joiner may replace the current member. If it names an incarnation, it replaces only that one.
+     * Otherwise neither of them may have an agent.
+     */
     private static boolean mayReplace(Joiner joiner, Member current) {
         return joiner.replaces().isPresent()
                 ? joiner.replaces().getAsLong() == current.incarnation()
@@ -238,7 +246,10 @@ class MemberRules {
         });
     }
 
-    /** Evicts members that are not on their way out yet, and turns their successors away. Returns how many. */
+    /**
+     * Evicts members that are not revoked yet, and cancels the joins of waiting successors. Returns how many members it
+     * has changed.
+     */
     int evictAll(GroupState group, int max, ApplyContext context) {
         List<Member> members = Arrays.stream(group.members().toArray())
                 .filter(member -> member.revocation() == null
@@ -266,7 +277,7 @@ class MemberRules {
                 : new Result.Revoked(member.incarnation());
     }
 
-    /** With an agent, the same instance is the same join; without one, the same spec. */
+    /** Returns whether a join is a retry: it has the same instance, or for a member without an agent, the same spec. */
     boolean isSameJoin(MemberSpec current, MemberSpec joiner) {
         return current.hasAgent() ? current.instance().equals(joiner.instance()) : current.equals(joiner);
     }
@@ -283,8 +294,8 @@ class MemberRules {
     }
 
     /**
-     * A request that names the incarnation comes from the member itself, which no longer believes in its membership.
-     * Any other request can only revoke a member that has a lease, or end the wait for a kept member.
+     * Applies a leave. A request that names the incarnation comes from the member itself, which no longer believes in
+     * its membership. Any other request can only revoke a member that has a lease, or end the wait for a kept member.
      */
     Result leave(Command.Leave leave, ApplyContext context) {
         if (leave.incarnation().isEmpty()
@@ -354,7 +365,10 @@ class MemberRules {
         });
     }
 
-    /** The group must exist, because a drain under a mistyped name would protect nothing. */
+    /**
+     * Returns why a drain can't be kept, if it can't. The group must exist, because a drain under a mistyped name would
+     * protect nothing.
+     */
     final Optional<Result> refusalToKeep(Command.Amend amend) {
         if (!amend.keepsDrain()) {
             return Optional.empty();
@@ -411,9 +425,9 @@ class MemberRules {
     }
 
     /**
-     * A member without a lease loses the lead at once. A member with an agent gets a new order only when the agent asks
-     * for one: an older agent would continue to use the incarnation as its token, although others have had larger ones
-     * since.
+     * Applies a change of drain or readiness. A member without a lease that is held back loses the lead at once. A
+     * member with an agent gets a new order only when the agent asks for one: an older agent would continue to use the
+     * incarnation as its token, although others have had larger ones since.
      */
     private Member updateEligibility(Member member, LeadEligibility eligibility, ViewBuilder next) {
         if (eligibility.holdsBack(member.spec())) {
@@ -501,7 +515,10 @@ class MemberRules {
         return new Result.Removed(removed);
     }
 
-    /** Evidence from an older epoch does not count: the present monitor may have confirmed the member since. */
+    /**
+     * Returns whether the removal names this incarnation and epoch. Evidence from an older epoch does not count: the
+     * current monitor may have confirmed the member since.
+     */
     boolean matches(Member member, Command.Removal target) {
         return member.incarnation() == target.incarnation() && member.assignmentEpoch() == target.assignmentEpoch();
     }
@@ -524,7 +541,7 @@ class MemberRules {
         return member.hasSeats() && member.revocation() == null;
     }
 
-    /** The group's removal records stay, so that a late repetition of a join can't bring a member back. */
+    /** Deletes an empty group. Its removal records stay, so that a late retry of a join can't bring a member back. */
     Result deleteGroup(Command.DeleteGroup delete, ApplyContext context) {
         return refusalOf(delete).orElseGet(() -> {
             tables.groups().drop(tables.groups().find(delete.group()).orElseThrow(), context);

@@ -34,7 +34,10 @@ final class MemberTable {
     private long specBytes;
     private int candidates;
 
-    /** References after the count are cleared, so that removed members can be collected. */
+    /**
+     * A block of members, sorted by incarnation. References after the count are cleared, so that removed members can be
+     * collected.
+     */
     private static final class Chunk {
         private @Nullable Member[] members = new @Nullable Member[MIN_CHUNK];
         private int count;
@@ -74,17 +77,21 @@ final class MemberTable {
         return size;
     }
 
-    /** The bytes of all specs, with those of the successors that wait. */
+    /** Returns the bytes of all specs, with those of the successors that wait. */
     long specBytes() {
         return specBytes;
     }
 
-    /** How many members may lead. A search for more than these would visit all members. */
+    /** Returns how many members may lead. A search for more than these would visit all members. */
     int candidates() {
         return candidates;
     }
 
-    /** @param sign 1 for a member that is added, -1 for one that is taken out */
+    /**
+     * Updates the totals for one member.
+     *
+     * @param sign 1 for a member that is added, -1 for one that is taken out
+     */
     private void count(Member member, int sign) {
         specBytes += (long) sign * (member.spec().packedBytes() + successorBytes(member));
         candidates += member.leadOrder() == LeadEligibility.NEVER ? 0 : sign;
@@ -101,12 +108,12 @@ final class MemberTable {
         return Optional.ofNullable(slots[slotOf(id, MemberSpec.hash(id))]);
     }
 
-    /** The same as {@link #find} for the id of this spec. */
+    /** Returns the member that has this spec's id, or null. */
     @Nullable Member findSameId(MemberSpec spec) {
         return slots[slotOf(spec)];
     }
 
-    /** The members in join order, for as long as the table does not change. */
+    /** Returns the members in join order, for as long as the table does not change. */
     Iterable<Member> inOrder() {
         return () -> chunks.stream()
                 .flatMap(chunk -> IntStream.range(0, chunk.count).mapToObj(chunk::at))
@@ -178,7 +185,7 @@ final class MemberTable {
         slots[slotOf(member.spec())] = member;
     }
 
-    /** The members in join order, in a new array. */
+    /** Returns the members in join order, in a new array. */
     Member[] toArray() {
         Member[] all = new Member[size];
         int at = 0;
@@ -198,7 +205,7 @@ final class MemberTable {
         }
     }
 
-    /** The member with this incarnation, if it is present. */
+    /** Returns the member with this incarnation, if it is present. */
     Optional<Member> byIncarnation(long incarnation) {
         if (chunks.isEmpty()) {
             return Optional.empty();
@@ -208,7 +215,7 @@ final class MemberTable {
         return at < 0 ? Optional.empty() : Optional.of(chunk.at(at));
     }
 
-    /** The index of the last chunk that does not begin after the incarnation, or 0. */
+    /** Returns the index of the last chunk that does not begin after the incarnation, or 0. */
     private int chunkOf(long incarnation) {
         int low = 0;
         int high = chunks.size() - 1;
@@ -223,7 +230,7 @@ final class MemberTable {
         return low;
     }
 
-    /** The slot with the id of this spec, or else the empty slot where it belongs. */
+    /** Returns the slot with the id of this spec, or else the empty slot where it belongs. */
     private int slotOf(MemberSpec spec) {
         int mask = slots.length - 1;
         int slot = spec.idHash() & mask;
@@ -280,13 +287,13 @@ final class MemberTable {
         slots[gap] = null;
     }
 
-    /** The capacity, in references. */
+    /** Returns the capacity, in references. */
     int capacity() {
         return slots.length
                 + chunks.stream().mapToInt(chunk -> chunk.members.length).sum();
     }
 
-    /** All objects that the table references, which must be its members only. */
+    /** Returns all objects that the table references, which must be its members only. */
     Set<Member> referenced() {
         Set<Member> referenced = Collections.newSetFromMap(new IdentityHashMap<>());
         chunks.forEach(chunk -> referenced.addAll(Arrays.asList(chunk.members)));

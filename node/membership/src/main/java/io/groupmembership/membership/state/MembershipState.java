@@ -67,7 +67,7 @@ public final class MembershipState {
     private long appliedIndex;
     private FormatLevel level = FormatLevel.LEVEL_1;
 
-    /** The initial state of a cluster. */
+    /** Creates the initial state of a cluster. */
     public MembershipState(UUID clusterId) {
         this(clusterId, Rules.DEFAULT);
     }
@@ -76,7 +76,7 @@ public final class MembershipState {
         this(clusterId, 0, 0, 0, -1, new NodeTable(), new ChangeHistory(-1), new KvStore(0), rules);
     }
 
-    /** The rules for a state, created for its tables. */
+    /** The factories of a state's rules. The simulator replaces them with broken ones. */
     record Rules(
             Function<Tables, MemberRules> members,
             Function<Tables, NodeRules> nodes,
@@ -164,8 +164,8 @@ public final class MembershipState {
     }
 
     /**
-     * Whether a joiner has to wait, or a namespace is at its limit. This result is not kept: the caller asks again,
-     * perhaps with the same key, and must get the latest answer.
+     * Returns whether a joiner has to wait, or a namespace is at its limit. This result is not kept: the caller asks
+     * again, perhaps with the same key, and must get the latest answer.
      */
     private static boolean isPending(Result result) {
         if (result instanceof Result.Joins(List<Result> joins) && joins.size() == 1) {
@@ -220,8 +220,8 @@ public final class MembershipState {
     // ---- reading
 
     /**
-     * The result that a request would get now, if it is a repetition under its key, or if {@link DryRun} finds
-     * that it would change nothing. Empty for all other requests.
+     * Returns the result that a request would get now, if it is a retry under its key, or if {@link DryRun} finds that
+     * it would change nothing. Empty for all other requests.
      */
     public Optional<Result> resultIfUnchanged(CommandRequest request) {
         return request.idempotencyKey()
@@ -233,17 +233,17 @@ public final class MembershipState {
         return clusterId;
     }
 
-    /** The number of forced recoveries of the cluster. */
+    /** Returns the number of forced recoveries of the cluster. */
     public long recoveryEpoch() {
         return tables.sequence().recoveryEpoch();
     }
 
-    /** The latest incarnation, which is also the largest. */
+    /** Returns the latest incarnation, which is also the largest. */
     public long lastIncarnation() {
         return tables.sequence().lastIncarnation();
     }
 
-    /** The index of the last entry that was applied, -1 before the first. */
+    /** Returns the index of the last entry that was applied, -1 before the first. */
     public long appliedIndex() {
         return appliedIndex;
     }
@@ -252,7 +252,7 @@ public final class MembershipState {
         return tables.groups().memberCount();
     }
 
-    /** Whether any member has three seats. */
+    /** Returns whether any member has three seats. */
     public boolean hasSeats() {
         return !tables.groups().seatLoad().isEmpty();
     }
@@ -261,12 +261,12 @@ public final class MembershipState {
         return tables.groups().size();
     }
 
-    /** The number of keys with a value, without the entries that the nodes keep for themselves. */
+    /** Returns the number of keys with a value, without the entries that the nodes keep for themselves. */
     public int keyCount() {
         return tables.store().clientKeyCount();
     }
 
-    /** The current view; empty if the group does not exist. */
+    /** Returns the current view; empty if the group does not exist. */
     public Optional<GroupView> view(GroupKey key) {
         return tables.groups()
                 .find(key)
@@ -279,7 +279,10 @@ public final class MembershipState {
                         group.changedAtMillis()));
     }
 
-    /** When a group last changed, by the clock of the node that led then; empty if the group does not exist. */
+    /**
+     * Returns when a group last changed, by the clock of the Raft leader at that time; empty if the group does not
+     * exist.
+     */
     public OptionalLong changedAtMillis(GroupKey key) {
         return tables.groups()
                 .find(key)
@@ -288,8 +291,8 @@ public final class MembershipState {
     }
 
     /**
-     * The number of the current view. A group that does not exist counts as empty, with a number that is below all its
-     * future views, and not below any that it had before it was deleted or dropped.
+     * Returns the number of the current view. A group that does not exist counts as empty, with a number that is below
+     * all its future views, and not below any that it had before it was deleted or dropped.
      */
     public long viewNumber(GroupKey key) {
         return tables.groups().find(key).map(GroupState::view).orElseGet(this::viewFloor);
@@ -299,21 +302,21 @@ public final class MembershipState {
         return tables.groups().find(key).map(GroupState::policy).orElse(GroupPolicy.DEFAULT);
     }
 
-    /** The owners of a group's shards; empty unless it has shards, or a member asks for some. */
+    /** Returns the owners of a group's shards; empty unless it has shards, or a member asks for some. */
     public Optional<ShardMap> shards(GroupKey key) {
         return tables.groups()
                 .find(key)
                 .flatMap(group -> Optional.ofNullable(group.shards()).map(all -> all.map(group)));
     }
 
-    /** Like {@link #shards}, but does not copy the table. */
+    /** Returns only the counts of {@link #shards}, which avoids copying the table. */
     public Optional<ShardSummary> shardSummary(GroupKey key) {
         return tables.groups()
                 .find(key)
                 .flatMap(group -> Optional.ofNullable(group.shards()).map(all -> all.summary(group)));
     }
 
-    /** The groups for which {@link #shards} has a value. */
+    /** Returns the groups for which {@link #shards} has a value. */
     public List<GroupKey> shardedGroups() {
         return tables.groups().all().stream()
                 .filter(group -> group.shards() != null)
@@ -321,7 +324,7 @@ public final class MembershipState {
                 .toList();
     }
 
-    /** The shards of a member; empty if the group has no such member. */
+    /** Returns the shards of a member; empty if the group has no such member. */
     public Optional<ShardList> shardsOf(GroupKey key, String memberId, long incarnation) {
         return member(key, memberId)
                 .filter(member -> member.incarnation() == incarnation)
@@ -330,7 +333,7 @@ public final class MembershipState {
                         .listOf(incarnation, position(), level().includes(FormatLevel.LEVEL_8)));
     }
 
-    /** What the agent with this instance needs to know about its member. */
+    /** Returns what the agent with this instance needs to know about its member. */
     public OwnState ownState(GroupKey key, String memberId, long incarnation, UUID instance) {
         Optional<Member> listed = member(key, memberId);
         Optional<Member> own = listed.filter(member ->
@@ -372,7 +375,7 @@ public final class MembershipState {
                 .orElseGet(() -> OwnState.absent(viewNumber(key), successor, null, null));
     }
 
-    /** The {@link OwnState#fingerprint} for the pings of this incarnation. */
+    /** Returns the {@link OwnState#fingerprint} for the pings of this incarnation. */
     public long fingerprint(GroupKey key, Member member) {
         return member.spec()
                 .instance()
@@ -383,10 +386,10 @@ public final class MembershipState {
     }
 
     /**
-     * The fingerprints that may have changed with {@link EventSink#onOwnStateChanged}, by incarnation. They include that of the
-     * next in line, which may have moved up without a change of its own.
+     * Returns the fingerprints that may have changed with {@link EventSink#onOwnStateChanged}, by incarnation. They
+     * include that of the next in line, which may have moved up without a change of its own.
      *
-     * @param slot of the node whose members are wanted
+     * @param slot the slot of the node whose members are wanted
      */
     public Map<Long, Long> fingerprintsAfter(GroupKey key, Set<Long> changed, int slot) {
         Map<Long, Long> fingerprints = new TreeMap<>();
@@ -405,19 +408,19 @@ public final class MembershipState {
                 .findFirst();
     }
 
-    /** The first of the ids that join a group drained. */
+    /** Returns up to {@code max} of the member ids that join this group drained. */
     public List<String> keptDrains(GroupKey key, int max) {
         return tables.drains().of(key, max);
     }
 
-    /** The longest lease that any group grants its members now. */
+    /** Returns the longest lease that any group grants its members now. */
     public long longestLeaseMillis() {
         return tables.groups().longestLeaseMillis();
     }
 
     /**
-     * The longest lease that a member may hold, which may be from a policy that was shortened since, or from the
-     * cluster before a restore. Takes time proportional to the number of members.
+     * Returns the longest lease that a member may hold, which may be from a policy that was shortened since, or from
+     * the cluster before a restore. Takes time proportional to the number of members.
      */
     public long longestHeldLeaseMillis() {
         long longest = Math.max(longestLeaseMillis(), RestoreLeaseWait.recordedMillis(this));
@@ -442,7 +445,7 @@ public final class MembershipState {
         return false;
     }
 
-    /** All groups, by namespace and name. */
+    /** Returns all groups, by namespace and name. */
     public List<GroupView.Summary> groups() {
         return tables.groups().all().stream()
                 .map(group -> new GroupView.Summary(
@@ -450,23 +453,25 @@ public final class MembershipState {
                 .toList();
     }
 
-    /** The changes that lead from a view to the current one; empty if the watcher must start over. */
+    /** Returns the changes that lead from a view to the current one; empty if the watcher must start over. */
     public Optional<List<ViewChange>> changesSince(GroupKey key, long view) {
         GroupState group = tables.groups().get(key);
         return group == null ? Optional.empty() : tables.history().since(key, view, group.view());
     }
 
-    /** The position of the newest possible change of all groups, in the terms of {@link ViewChange#position}. */
+    /**
+     * Returns the position of the newest possible change of all groups, in the terms of {@link ViewChange#position}.
+     */
     public long position() {
         return tables.sequence().of(appliedIndex);
     }
 
-    /** The changes of all groups after a position; empty if the watcher must start over. */
+    /** Returns the changes of all groups after a position; empty if the watcher must start over. */
     public Optional<List<ViewChange>> changesSincePosition(long position) {
         return tables.history().sincePosition(position, position());
     }
 
-    /** The newest changes of all groups, in log order. */
+    /** Returns the newest changes of all groups, in log order. */
     public List<ViewChange> latestChanges(int max) {
         return tables.history().latest(max);
     }
@@ -476,10 +481,10 @@ public final class MembershipState {
     }
 
     /**
-     * The latest removal of each instance of an agent, and of each member without an agent; newest first.
+     * Returns the latest removal of each instance of an agent, and of each member without an agent; newest first.
      *
      * @param group empty for all groups
-     * @param sinceMillis by the clocks of the nodes that led
+     * @param sinceMillis the earliest time of removal, by the clock of the Raft leader
      */
     public List<RemovalRecord> removals(Optional<GroupKey> group, long sinceMillis) {
         return tables.removals().all().stream()
@@ -491,7 +496,7 @@ public final class MembershipState {
                 .toList();
     }
 
-    /** Who has led a group, the oldest first; nobody below format level 8. */
+    /** Returns the terms of a group's leaders, oldest first. There are none below format level 8. */
     public List<LeaderTerm> terms(GroupKey key) {
         return tables.groups().terms().of(key);
     }
@@ -501,7 +506,7 @@ public final class MembershipState {
     }
 
     /**
-     * Entries of the key-value store, in the order of their keys.
+     * Returns entries of the key-value store, in the order of their keys.
      *
      * @param after the last key to skip; empty for all keys with the prefix
      */
@@ -509,12 +514,14 @@ public final class MembershipState {
         return tables.store().list(prefix, after, max);
     }
 
-    /** The point after all changes of keys so far. */
+    /** Returns the point after all changes of keys so far. */
     public KeyPosition keyPosition() {
         return KeyPosition.endOf(position());
     }
 
-    /** The later changes of keys, in order; empty if a watcher must start over. Valid only until the next entry. */
+    /**
+     * Returns the later changes of keys, in order; empty if a watcher must start over. Valid only until the next entry.
+     */
     public Optional<Collection<KeyChange>> keyChangesAfter(KeyPosition seen) {
         return seen.isAfter(keyPosition())
                 ? Optional.empty()
@@ -529,12 +536,12 @@ public final class MembershipState {
         return tables.nodes().find(nodeId);
     }
 
-    /** The nodeId of the node in a slot, empty for {@link NodeTable#NO_NODE}. */
+    /** Returns the nodeId of the node in a slot, empty for {@link NodeTable#NO_NODE}. */
     public String nodeIdOf(int monitorSlot) {
         return tables.nodes().nodeId(monitorSlot);
     }
 
-    /** Grows whenever members get other monitors; views shown before may be out of date. */
+    /** Returns a number that grows whenever members get other monitors, which can make cached views out of date. */
     public long assignmentGeneration() {
         return tables.nodes().movedIndex();
     }
@@ -552,7 +559,7 @@ public final class MembershipState {
         }
     }
 
-    /** The level of the formats in this cluster's log, which proves that all its nodes know that level. */
+    /** Returns the level of the formats in this cluster's log, which proves that all its nodes know that level. */
     public FormatLevel level() {
         return level;
     }
@@ -577,7 +584,7 @@ public final class MembershipState {
         return tables;
     }
 
-    /** Whether members are written with their {@code LeadEligibility}. */
+    /** Returns whether members are written with their {@code LeadEligibility}. */
     boolean writesEligibility() {
         return level.includes(FormatLevel.LEVEL_2);
     }
@@ -599,22 +606,22 @@ public final class MembershipState {
         group.members().forEach(member -> tables.nodes().addLoad(member.monitorSlot(), 1));
     }
 
-    /** The member that leads the group now. */
+    /** Returns the member that leads the group now. */
     public Optional<Member> leader(GroupKey key) {
         return tables.groups().find(key).flatMap(GroupState::leader);
     }
 
-    /** The first members that would lead after the present leader, in that order. */
+    /** Returns the first members that would lead after the current leader, in that order. */
     public List<Member> standbys(GroupKey key, int max) {
         return tables.groups().find(key).map(group -> group.standbys(max)).orElse(List.of());
     }
 
-    /** The incarnation of the first standby, or 0. */
+    /** Returns the incarnation of the first standby, or 0. */
     public long nextInLine(GroupKey key) {
         return tables.groups().find(key).map(GroupState::nextInLine).orElse(0L);
     }
 
-    /** The member that has this memberId in the group now. */
+    /** Returns the member that has this memberId in the group now. */
     public Optional<Member> member(GroupKey key, String memberId) {
         GroupState group = tables.groups().get(key);
         return group == null ? Optional.empty() : group.members().find(memberId);

@@ -16,7 +16,10 @@ public final class MonitorAssignment {
 
     private MonitorAssignment() {}
 
-    /** The most members that a node may have, with {@code liveNodes} nodes and {@code members} members in all. */
+    /**
+     * Returns the maximum number of members that a node may have, with {@code liveNodes} nodes and {@code members}
+     * members in all.
+     */
     static int maxLoad(long members, int liveNodes) {
         long share = members * (100 + SLACK_PERCENT);
         long parts = 100L * liveNodes;
@@ -46,12 +49,12 @@ public final class MonitorAssignment {
         return best;
     }
 
-    /** Whether the candidate scores higher than the current node for this member. */
+    /** Returns whether the candidate scores higher than the current node for this member. */
     static boolean prefers(long memberHash, long candidateHash, long currentHash) {
         return Long.compareUnsigned(score(memberHash, candidateHash), score(memberHash, currentHash)) > 0;
     }
 
-    /** A member's key for rendezvous hashing: a hash of its group and id. */
+    /** Returns a member's key for rendezvous hashing: a hash of its group and id. */
     static long memberHash(GroupKey group, MemberSpec spec) {
         return MemberSpec.mix(((long) group.hashCode() << 32) ^ (spec.idHash() & 0xFFFFFFFFL));
     }

@@ -13,12 +13,12 @@ import java.util.Optional;
 /**
  * Deletes the groups, kept members and drains, and keys of a namespace.
  *
- * <p>The rule: nothing is deleted while the namespace has a member. Members are evicted like any others, so one with a
- * lease stays until it is fenced. Tokens, view numbers and versions come from counters of the whole cluster, so they go
- * on growing if the name is used again. The namespace's limits and removal records stay.
+ * <p>Nothing is deleted while the namespace has a member. Members are evicted like any others, so one with a lease
+ * stays until it is fenced. Tokens, view numbers and versions come from counters of the whole cluster, so they go on
+ * growing if the name is used again. The namespace's limits and removal records stay.
  */
 record NamespaceDeletion(Tables tables, MemberRules members, KeyRules keys) {
-    /** The most members or keys for one command, because other commands wait for it. */
+    /** The maximum number of members or keys that one command deletes, because other commands wait for it. */
     static final int MAX_PER_COMMAND = 10_000;
 
     static Optional<Result> refusalOf(Command.DeleteNamespace delete, NamespaceTable namespaces) {

@@ -15,15 +15,15 @@ import java.util.TreeSet;
  * How much each namespace uses, and whether it may use more. Each change is counted when it happens, in constant time.
  * Snapshots don't have the counts: they follow from the groups and keys.
  *
- * <p>The rule: a limit refuses only what would add to the amount that it limits. So a namespace above a lowered limit
- * keeps what it has, and can shrink.
+ * <p>A limit refuses only what would add to the amount that it limits. So a namespace above a lowered limit keeps what
+ * it has, and can shrink.
  */
 final class NamespaceTable {
     /**
      * What a namespace, a group or a key uses.
      *
-     * @param allGroups with the blank ones, which no limit counts
-     * @param heartbeatParts in the unit of {@link SeatHeartbeatBudget}
+     * @param allGroups the number of groups including blank ones, which no limit counts
+     * @param heartbeatParts the heartbeat rate, in the unit of {@link SeatHeartbeatBudget}
      */
     record Usage(long keyBytes, long allGroups, long groups, long members, long shards, long heartbeatParts) {
         static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0);
@@ -72,7 +72,7 @@ final class NamespaceTable {
         }
     }
 
-    /** Whether it has a key or a group, even a blank one. */
+    /** Returns whether it has a key or a group, even a blank one. */
     boolean has(String namespace) {
         return usages.containsKey(namespace);
     }
@@ -89,7 +89,11 @@ final class NamespaceTable {
         return toLimitUnit(limit, usages.getOrDefault(namespace, Usage.NONE).of(limit));
     }
 
-    /** @param more in the unit of {@link Usage} */
+    /**
+     * Returns the refusal if using more would exceed the limit.
+     *
+     * @param more the additional amount, in the unit of {@link Usage}
+     */
     Optional<Result> refusalOf(String namespace, NamespaceLimit limit, long more) {
         OptionalLong max = more > 0 ? limits.of(namespace, limit) : OptionalLong.empty();
         return max.isPresent()
@@ -103,7 +107,7 @@ final class NamespaceTable {
                 : Optional.empty();
     }
 
-    /** The refusal that another member with this policy would get for three seats. */
+    /** Returns the refusal if another member with three seats and this policy would exceed the heartbeat limit. */
     Optional<Result> refusalOfSeats(String namespace, GroupPolicy policy) {
         return refusalOf(namespace, NamespaceLimit.HEARTBEATS, SeatHeartbeatBudget.partsOfMember(policy));
     }

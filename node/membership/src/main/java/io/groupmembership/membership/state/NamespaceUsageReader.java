@@ -17,12 +17,16 @@ import org.jspecify.annotations.Nullable;
 public record NamespaceUsageReader(MembershipState state) {
     private static final int PAGE = 1_000;
 
-    /** Whether the namespace has a key or a group, even a blank one. */
+    /** Returns whether the namespace has a key or a group, even a blank one. */
     public boolean hasData(String namespace) {
         return table().has(namespace);
     }
 
-    /** @param after the last name to skip; empty for the first page */
+    /**
+     * Returns one page of namespaces with their usage.
+     *
+     * @param after the last name to skip; empty for the first page
+     */
     public Namespaces page(String after) {
         List<String> names = table().namesAfter(after, PAGE + 1);
         return new Namespaces(
@@ -51,7 +55,7 @@ public record NamespaceUsageReader(MembershipState state) {
                 table().limits().isManaged(), defaults == null ? new LinkedHashMap<>() : defaults, all);
     }
 
-    /** The refusal by the namespace's limit that another member of the group would get for three seats. */
+    /** Returns the refusal if another member with three seats would exceed the namespace's heartbeat limit. */
     public Optional<Result> refusalOfSeats(GroupKey group) {
         return table().refusalOfSeats(group.namespace(), state.policy(group));
     }

@@ -61,8 +61,8 @@ class NodeRules {
     }
 
     /**
-     * The node has a new process, which does not know what the previous one had confirmed, or had promised to stop
-     * confirming. So its members get a new assignment epoch, in which neither matters.
+     * The node has a new process, which does not know what the previous one had confirmed, or had stopped confirming.
+     * So its members get a new assignment epoch, in which neither matters.
      */
     void onRestart(NodeRecord node, ApplyContext context) {
         tables.nodes().put(node);
@@ -93,8 +93,8 @@ class NodeRules {
     }
 
     /**
-     * The monitor of a member once this node is live: this node if it scores higher and has room, otherwise the old
-     * one.
+     * Returns the monitor of a member once this node is live: this node if it scores higher and has room, otherwise the
+     * old one.
      */
     private int monitorWith(int slot, GroupKey group, Member member) {
         int current = member.monitorSlot();
@@ -170,7 +170,10 @@ class NodeRules {
         return new Result.Done();
     }
 
-    /** A revoked member keeps its seats, because a new holder would only delay the removal. */
+    /**
+     * Moves one seat, unless the request is out of date. A revoked member keeps its seats, because a new holder would
+     * only delay the removal.
+     */
     private void moveSeat(Command.SeatMove move, ApplyContext context) {
         Optional<NodeRecord> to = tables.nodes().find(move.to()).filter(NodeRecord::live);
         Optional<GroupState> group = tables.groups().find(move.group());
@@ -203,7 +206,7 @@ class NodeRules {
     }
 
     /**
-     * Visits all members, by group and join order.
+     * Reassigns the monitors of all members, by group and join order.
      *
      * @param seats returns a member that has three seats with its new ones, or unchanged
      */

@@ -21,7 +21,7 @@ public final class NodeTable {
         return records.size();
     }
 
-    /** The index of the last log entry that gave a member another monitor, as far as this process knows. */
+    /** Returns the index of the last log entry that gave a member another monitor, as far as this process knows. */
     long movedIndex() {
         return movedIndex;
     }

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Sets a group's policy. If that changes the number of a member's seats, they all get a new epoch, so each monitor waits
- * until the earlier leases have expired. Only a new policy changes that number: {@code FormerLeases} relies on this.
+ * Sets a group's policy. If that changes the number of a member's seats, they all get a new epoch, so each monitor
+ * waits until the earlier leases have expired. Only a new policy changes that number: {@code OldPolicyLeases} relies on
+ * this.
  */
 final class PolicyRule {
     static final Result TOO_MANY_HEARTBEATS =
@@ -60,7 +61,7 @@ final class PolicyRule {
         // the default does not count as the group's own policy, so that a group that was reset to it may be dropped to
         // make room for others
         group.setOwnPolicy(Optional.of(policy).filter(own -> !own.equals(GroupPolicy.DEFAULT)));
-        // first, because a new monitor counts the earlier leases from this event
+        // this event comes before the assignments, because a new monitor times the earlier leases from it
         context.events().onPolicyChanged(group.key(), policy);
         for (Member member : group.members().toArray()) {
             Member changed = member.withLeaseOf(policy.forMember(member.spec()).leaseMillis());

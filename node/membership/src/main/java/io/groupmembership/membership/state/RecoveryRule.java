@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Continues a cluster from its only remaining state. */
+/** Applies a forced recovery, in which a cluster that has lost its majority continues from one node's state. */
 final class RecoveryRule {
     /**
      * Why a member must join again after a recovery. The text is part of the replicated state, so all releases must use
@@ -38,8 +38,8 @@ final class RecoveryRule {
     }
 
     /**
-     * The lost majority may have committed entries that this state does not have. So all further numbers are larger
-     * than any that those entries can have used.
+     * Begins a new recovery epoch. The lost majority may have committed entries that this state does not have. So all
+     * further numbers are larger than any that those entries can have used.
      *
      * <ol>
      *   <li>Members whose joins were perhaps never committed are removed: others may have the same incarnations, so no

@@ -50,17 +50,17 @@ final class RemovalRecords {
         }
     }
 
-    /** The last removal under this id. */
+    /** Returns the last removal under this id. */
     Optional<RemovalRecord> find(GroupKey group, String memberId) {
         return Optional.ofNullable(latest.get(new Id(group, memberId)));
     }
 
-    /** The removal of this instance. */
+    /** Returns the removal of this instance. */
     Optional<RemovalRecord> find(GroupKey group, String memberId, Optional<UUID> instance) {
         return Optional.ofNullable(records.get(new InstanceId(new Id(group, memberId), instance)));
     }
 
-    /** All records, the oldest first. */
+    /** Returns all records, the oldest first. */
     Collection<RemovalRecord> all() {
         return records.values();
     }

@@ -26,7 +26,7 @@ final class RequestResultCache {
     private final Map<Key, Stored> results = new LinkedHashMap<>();
     private int weight;
 
-    /** The earlier answer for the same key; a refusal if the key was used for another request. */
+    /** Returns the earlier answer for the same key; a refusal if the key was used for another request. */
     Optional<Result> find(IdempotencyKey key) {
         Stored stored = results.get(new Key(key.high(), key.low()));
         if (stored == null) {
@@ -69,7 +69,7 @@ final class RequestResultCache {
         return result instanceof Result.Joins joins ? 1 + joins.results().size() : 1;
     }
 
-    /** All results, the oldest first. */
+    /** Returns all results, the oldest first. */
     Collection<Map.Entry<Key, Stored>> all() {
         return results.entrySet();
     }

@@ -10,19 +10,22 @@ import java.util.List;
 /**
  * Chooses the nodes for a member's three seats.
  *
- * <p>The rule: a seat goes to the live node that has the fewest seats of this member, and among those to the one that
+ * <p>A seat goes to the live node that has the fewest seats of this member, and among those to the one that
  * {@link MonitorAssignment} prefers. So three live nodes hold one seat each, and fewer hold several. A seat moves only
  * if it has to, because its new holder has to wait before it may report anything.
  */
 final class SeatAssignment {
     private SeatAssignment() {}
 
-    /** Whether a member has three seats under a new policy. A revoked one keeps its seats: their reports must stay true. */
+    /**
+     * Returns whether a member has three seats under a new policy. A revoked one keeps its seats: their reports must
+     * stay true.
+     */
     static boolean getsSeats(Member member, GroupPolicy policy) {
         return member.revocation() == null ? policy.wantsSeatsFor(member.spec()) : member.hasSeats();
     }
 
-    /** Three new seats, all in this epoch. */
+    /** Returns the member with three new seats, all in this epoch. */
     static Member seat(GroupKey group, Member member, int epoch, NodeTable nodes) {
         List<Member.Seat> seats = new ArrayList<>();
         while (seats.size() < Member.THREE_SEATS.size()) {
@@ -44,7 +47,10 @@ final class SeatAssignment {
         return moved;
     }
 
-    /** A node without a seat takes one from a node that has several: the newest, whose holder may still be waiting. */
+    /**
+     * Gives a node without a seat one from a node that has several. The newest seat moves, because its holder may still
+     * be waiting for earlier leases anyway.
+     */
     static Member sharedWith(int slot, Member member) {
         return Member.THREE_SEATS.stream()
                 .filter(number -> member.seatsAt(slot) == 0

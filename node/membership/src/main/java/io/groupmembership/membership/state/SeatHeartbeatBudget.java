@@ -3,9 +3,15 @@ package io.groupmembership.membership.state;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 
-/** The heartbeats of all members with three seats: at most {@value GroupPolicy#MAX_SEAT_HEARTBEATS} a second. */
+/**
+ * Counts the heartbeats of all members with three seats, and limits them to {@value GroupPolicy#MAX_SEAT_HEARTBEATS} a
+ * second.
+ */
 final class SeatHeartbeatBudget {
-    /** Whole numbers, so that all nodes get the same sum, in any order. */
+    /**
+     * The number of parts in one heartbeat per second. Rates are counted in whole parts, so that all nodes get the same
+     * sum in any order.
+     */
     static final long PARTS = 1_000_000;
 
     private long parts;
@@ -45,7 +51,7 @@ final class SeatHeartbeatBudget {
         return isAllowed(parts + partsOfMember(policy), policy);
     }
 
-    /** How many more parts the members of a group would have with this policy instead of their present one. */
+    /** Returns how many more parts the members of a group would have with this policy instead of their current one. */
     static long growth(GroupState group, GroupPolicy policy) {
         long changed = -group.heartbeatParts();
         for (Member member : group.members().inOrder()) {

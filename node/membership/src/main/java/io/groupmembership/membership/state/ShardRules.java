@@ -14,9 +14,9 @@ import java.util.Optional;
 /**
  * How a command changes a group's shards.
  *
- * <p>The rule: only a free shard is granted, and always with a new token. A shard becomes free if its owner releases it
- * with its present token, or is removed ({@link ViewBuilder#remove}). Who should get which shard is decided outside the
- * log, so a wrong plan costs balance, but never gives a shard two owners.
+ * <p>Only a free shard is granted, and always with a new token. A shard becomes free if its owner releases it with its
+ * current token, or is removed ({@link ViewBuilder#remove}). Who should get which shard is decided outside the log, so
+ * a wrong plan costs balance, but never gives a shard two owners.
  */
 class ShardRules {
     private static final Result DONE = new Result.Done();
@@ -93,7 +93,10 @@ class ShardRules {
         return DONE;
     }
 
-    /** A recalled shard may go back to its owner, but only by a release, because its agent may have retired it. */
+    /**
+     * Grants a free shard, or recalls an owned one. A recalled shard may go back to its owner, but only by a release,
+     * because its agent may have retired it.
+     */
     void move(ShardState shards, int shard, long transferee, long token) {
         if (shards.owner(shard) == 0) {
             if (shards.hasRoom(transferee)) {
@@ -112,7 +115,10 @@ class ShardRules {
                         .isPresent();
     }
 
-    /** From the counter of incarnations, so tokens also grow across counts, deletions and recoveries. */
+    /**
+     * Allocates a token from the counter of incarnations, so that tokens keep growing across resizes, deletions and
+     * recoveries.
+     */
     long nextToken() {
         return tables.sequence().nextIncarnation();
     }

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The shards of one group, and the members that take them. Members are named by incarnation, and 0 stands for none. Each
- * owner's shards form a linked list, so that no change scans the table.
+ * The shards of one group, and the members that take them. Members are named by incarnation, and 0 stands for none.
+ * Each owner's shards form a linked list, so that no change scans the table.
  */
 final class ShardState {
     private static final int END = -1;
@@ -45,7 +45,7 @@ final class ShardState {
     private long failures;
     private long movedAtMillis;
 
-    /** The members whose lists the present command has changed. */
+    /** The members whose lists the current command has changed. */
     private final Set<Long> changed = new HashSet<>();
 
     int count() {
@@ -56,7 +56,10 @@ final class ShardState {
         return nextCount;
     }
 
-    /** Another count maps keys to other shards, so all shards are recalled meanwhile, and none is granted. */
+    /**
+     * Returns whether the number of shards is about to change. Another count maps keys to other shards, so all shards
+     * are recalled meanwhile, and none is granted.
+     */
     boolean isResizing() {
         return nextCount != count();
     }
@@ -103,7 +106,7 @@ final class ShardState {
         touch(incarnation);
     }
 
-    /** Call this after {@link #setCapacity}. Those of a member that is no taker are dropped. */
+    /** Replaces a member's failures, unless it is not a taker. Call this after {@link #setCapacity}. */
     void setFailures(long incarnation, List<ShardFailure> latest) {
         Taker taker = takers.get(incarnation);
         if (taker != null) {
@@ -112,7 +115,7 @@ final class ShardState {
         }
     }
 
-    /** The shard must be free, and the member a taker. */
+    /** Gives a shard to a member. The shard must be free, and the member must be a taker. */
     void grant(int shard, long incarnation, long token) {
         Taker taker = Objects.requireNonNull(takers.get(incarnation));
         owners[shard] = incarnation;
@@ -153,7 +156,10 @@ final class ShardState {
         touch(owner);
     }
 
-    /** Frees the shards of a member that has left. It grants none, because the same command may remove their heirs. */
+    /**
+     * Frees the shards of a member that has left. It grants none, because the same command may remove their
+     * transferees.
+     */
     void remove(long incarnation) {
         Taker taker = takers.get(incarnation);
         if (taker != null) {
@@ -173,7 +179,10 @@ final class ShardState {
         changed.add(incarnation);
     }
 
-    /** Call this at the end of a command. Returns the members whose lists have changed. */
+    /**
+     * Applies a pending resize once all shards are free. Call this at the end of a command. Returns the members whose
+     * lists have changed.
+     */
     Set<Long> finishChanges(long atMillis) {
         if (isResizing() && owned == 0) {
             allocate(nextCount);

@@ -256,7 +256,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Shares the spec of a member that is still present with the same description. */
+    /** Writes the members of a change. It omits the spec of a member that is still present with the same one. */
     private static void writeMembers(WireWriter out, List<Member> members, GroupKey group, MembershipState state) {
         out.putSize(members.size());
         members.forEach(member -> {
@@ -381,7 +381,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Names that occur in many records, shared. */
+    /** Shares one object among all records with the same name, to save memory. */
     private static final class Interner {
         private final Map<GroupKey, GroupKey> groups = new HashMap<>();
         private final Map<String, String> texts = new HashMap<>();

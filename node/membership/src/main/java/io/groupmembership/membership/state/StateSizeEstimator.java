@@ -10,8 +10,8 @@ import io.groupmembership.membership.kv.KvEntry;
 import java.util.Optional;
 
 /**
- * Estimates the room that groups, members, shards and keys take, a little too high. Histories and results are left out:
- * they have bounds of their own.
+ * Estimates the memory and disk that groups, members, shards and keys take, erring on the high side. Histories and
+ * results are left out: they have bounds of their own.
  *
  * <p>No rule of the log reads these figures, so a release may change them.
  *
@@ -22,16 +22,16 @@ public record StateSizeEstimator(MembershipState state, int nodes) {
     private static final StateSize NAMESPACE = new StateSize(256, 0);
     private static final StateSize SHARD = new StateSize(32, 24);
 
-    /** Without its description, and with its entry among those that take shards. */
+    /** The size of a member without its spec, but with its entry among the takers of shards. */
     private static final StateSize MEMBER = new StateSize(192, 64);
 
     /** What a node needs for a member that it monitors. */
     private static final int MONITORED_BYTES = 1_600;
 
-    /** The objects of a key, beyond those that the store's own limit counts. */
+    /** The memory overhead of a key, beyond what the store's own limit counts. */
     private static final int KEY_BYTES = 40;
 
-    /** Whether the command can make the state larger. Leaves, removals, deletions and handovers can't. */
+    /** Returns whether the command can make the state larger. Leaves, removals, deletions and handovers can't. */
     public static boolean mayGrow(Command command) {
         return switch (command) {
             case Command.Join _, Command.Rejoin _, Command.KvPut _ -> true;
@@ -44,7 +44,7 @@ public record StateSizeEstimator(MembershipState state, int nodes) {
         };
     }
 
-    /** Takes time proportional to the number of groups. */
+    /** Returns the size of the whole state, in time proportional to the number of groups. */
     public StateSize size() {
         long specBytes = 0;
         for (GroupState group : state.groupStates()) {
@@ -57,12 +57,12 @@ public record StateSizeEstimator(MembershipState state, int nodes) {
                 .plus(keys(state.store().size(), storeBytes()));
     }
 
-    /** The bytes that count against the limit of the key-value store. */
+    /** Returns the bytes that count against the limit of the key-value store. */
     public long storeBytes() {
         return state.store().bytes();
     }
 
-    /** The groups that count against the cluster's limit: blank ones make room for others. */
+    /** Returns the groups that count against the cluster's limit: blank ones make room for others. */
     public long groups() {
         return state.tables().groups().all().stream()
                 .filter(group -> !group.isBlank())
@@ -78,7 +78,7 @@ public record StateSizeEstimator(MembershipState state, int nodes) {
         return failures;
     }
 
-    /** The shards that count against the cluster's limit. */
+    /** Returns the shards that count against the cluster's limit. */
     public long shards() {
         long shards = 0;
         for (GroupState group : state.groupStates()) {
@@ -87,12 +87,12 @@ public record StateSizeEstimator(MembershipState state, int nodes) {
         return shards;
     }
 
-    /** The heartbeats a second of all members with three seats. */
+    /** Returns the heartbeats a second of all members with three seats. */
     public long seatHeartbeats() {
         return state.tables().groups().seatLoad().heartbeats();
     }
 
-    /** The most that a request would add to the state; nothing if it is a repetition. */
+    /** Returns the maximum that a request would add to the state, which is nothing for a retry. */
     public StateSize growth(CommandRequest request) {
         return request.idempotencyKey().flatMap(state.requestResults()::find).isPresent()
                 ? StateSize.ZERO
@@ -183,7 +183,10 @@ public record StateSizeEstimator(MembershipState state, int nodes) {
         return times(MEMBER, count).plus(new StateSize(count * monitored + specBytes, specBytes));
     }
 
-    /** Only seven of the largest values fit into a region of the heap, which has the size of eight. */
+    /**
+     * Returns the size of keys. It adds a seventh, because a heap region has the size of eight of the largest values,
+     * but holds only seven.
+     */
     private static StateSize keys(long count, long bytes) {
         return new StateSize(count * KEY_BYTES + bytes * 8 / 7, bytes);
     }

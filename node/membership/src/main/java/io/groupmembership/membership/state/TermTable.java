@@ -20,15 +20,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has led each group: at most {@value #MAX_PER_GROUP} terms of a group, and {@value #MAX_TERMS} in all. The group
- * with the most terms loses its oldest, so a group whose leader changes all the time can't push out those of others.
+ * Records who has led each group: at most {@value #MAX_PER_GROUP} terms of a group, and {@value #MAX_TERMS} in all. The
+ * group with the most terms loses its oldest, so a group whose leader changes all the time can't push out those of
+ * others.
  *
  * <p>The record is kept only from format level 8 on, because older nodes must arrive at the same state.
  */
 final class TermTable {
     static final int MAX_PER_GROUP = 1_000;
 
-    /** At least two for each possible group, so that none loses its present term. */
+    /** The total limit allows at least two terms for each possible group, so that none loses its current term. */
     static final int MAX_TERMS = 20_000;
 
     private static final int ID_BYTES = 4_096;
@@ -55,11 +56,11 @@ final class TermTable {
     }
 
     /**
-     * Follows the group's new view.
+     * Ends and begins terms according to the group's new view.
      *
      * @param left the members that this view has removed
      * @param amendments what it has done to others, by incarnation
-     * @return whether the leader or its token is another one
+     * @return whether the leader or its token has changed
      */
     boolean recordView(GroupState group, List<ViewChange.Left> left, Map<Long, MemberChangeType> amendments) {
         Member leader = group.leader().orElse(null);
@@ -82,7 +83,7 @@ final class TermTable {
         return true;
     }
 
-    /** Ends the group's present term, if it has one, with its latest view. */
+    /** Ends the group's current term, if it has one, with its latest view. */
     void end(GroupState group, MemberChangeType reason) {
         ArrayDeque<LeaderTerm> terms = byGroup.get(group.key());
         if (terms != null && terms.getLast().end() == null) {
@@ -144,7 +145,7 @@ final class TermTable {
         }
     }
 
-    /** The oldest first. */
+    /** Returns the group's terms, oldest first. */
     List<LeaderTerm> of(GroupKey group) {
         ArrayDeque<LeaderTerm> terms = byGroup.get(group);
         return terms == null ? List.of() : List.copyOf(terms);

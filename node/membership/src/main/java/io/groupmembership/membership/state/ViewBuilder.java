@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The next view of a group, which a command is building. */
+/**
+ * Collects one command's changes of a group into its next view. The tables change at once, and {@link #install} then
+ * advances the view number and publishes the change.
+ */
 final class ViewBuilder {
     private final Tables tables;
     private final GroupState group;
@@ -41,7 +44,7 @@ final class ViewBuilder {
         this.leaderBefore = leader();
     }
 
-    /** Its incarnation; 0 if nobody leads. */
+    /** Returns the leader's incarnation, or 0 if nobody leads. */
     private long leader() {
         return group.leader().map(Member::incarnation).orElse(0L);
     }
@@ -54,17 +57,17 @@ final class ViewBuilder {
         return context;
     }
 
-    /** The number of the next view. */
+    /** Returns the number of the next view. */
     long number() {
         return group.view() + 1;
     }
 
-    /** Whether the member joins in this view, so that no earlier view shows it. */
+    /** Returns whether the member joins in this view, so that no earlier view shows it. */
     boolean isNew(Member member) {
         return member.incarnation() > joinsBefore;
     }
 
-    /** The refusal by the namespace's limit that another member would get for three seats. */
+    /** Returns the refusal if another member with three seats would exceed the namespace's heartbeat limit. */
     Optional<Result> refusalOfSeats() {
         return tables.namespaces().refusalOfSeats(group.key().namespace(), group.policy());
     }
@@ -76,7 +79,11 @@ final class ViewBuilder {
         return add(spec, spec.leadsWhenReady() ? LeadEligibility.NOT_READY : null);
     }
 
-    /** @param eligibility null for a member that leads when its turn comes */
+    /**
+     * Adds a member with a new incarnation, and chooses its monitors.
+     *
+     * @param eligibility null if it may lead in join order
+     */
     Member add(MemberSpec spec, @Nullable LeadEligibility eligibility) {
         long incarnation = tables.sequence().nextIncarnation();
         tables.groups().addMembers(1);

@@ -102,12 +102,12 @@ public final class WireReader {
         return new String(getBytes(maxBytes), StandardCharsets.UTF_8);
     }
 
-    /** How many bytes of an array were read. */
+    /** Returns how many bytes of an array were read. */
     public int position() {
         return position;
     }
 
-    /** Whether all bytes have been read. */
+    /** Returns whether all bytes have been read. */
     public boolean atEnd() {
         return position == limit && (stream == null || !refill());
     }
