@@ -169,7 +169,7 @@ public record Member(
                 seats);
     }
 
-    public Member leading(LeadEligibility next) {
+    public Member withEligibility(LeadEligibility next) {
         boolean isDefault = !next.drained() && !next.unready() && !next.yields() && next.order() == incarnation;
         return new Member(
                 spec,

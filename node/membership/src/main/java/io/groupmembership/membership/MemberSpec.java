@@ -24,7 +24,8 @@ import java.util.UUID;
  * <pre>
  * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby,
  * 8 for a pod without an agent, 16 if its command runs only while it leads, 32 if it joins drained;
- * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address), metadata: count, then key and value each
+ * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address),
+ * metadata: count, then key and value each
  * </pre>
  *
  * Two specs are equal when their bytes are; metadata is packed in the order of its keys.

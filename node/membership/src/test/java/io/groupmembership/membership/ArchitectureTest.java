@@ -11,7 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.groupmembership.membership.state.MembershipState;
 import org.junit.jupiter.api.Test;
 
-/** The rules stand alone: no I/O, no thread, no clock, no chance. */
+/** Checks that the rules use no I/O, threads, clocks or randomness, and that packages have no cycles. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

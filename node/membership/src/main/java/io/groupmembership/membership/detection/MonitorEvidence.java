@@ -50,10 +50,10 @@ record MonitorEvidence(String nodeId, int monitored, int silent) {
         HeartbeatMode mode = monitor.member().mode();
         // an agent is probed over TCP as well
         String path = mode == HeartbeatMode.UDP ? "udp, tcp" : mode.word();
-        monitor.peerResults().all().forEach((peer, finding) -> {
-            String ago = millis(nowNanos - finding.atNanos()) + " ms ago";
+        monitor.peerResults().all().forEach((peer, probe) -> {
+            String ago = millis(nowNanos - probe.atNanos()) + " ms ago";
             String result =
-                    finding.reached() ? "reached it " + ago : "no answer to " + PeerProbe.PINGS + " pings, " + ago;
+                    probe.reached() ? "reached it " + ago : "no answer to " + PeerProbe.PINGS + " pings, " + ago;
             probes.add(new Probe(peer, path, result));
         });
         return probes;

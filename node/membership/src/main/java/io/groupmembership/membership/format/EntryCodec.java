@@ -376,14 +376,7 @@ public final class EntryCodec {
                         in.getString(TEXT_BYTES),
                         readOptionalLong(in),
                         tag == LEAVE ? Evidence.NONE : readEvidence(in));
-            case REMOVE -> {
-                int count = in.getSize(Integer.MAX_VALUE);
-                List<Command.Removal> targets = new ArrayList<>();
-                for (int i = 0; i < count; i++) {
-                    targets.add(readRemoval(in));
-                }
-                yield new Command.Remove(targets);
-            }
+            case REMOVE -> new Command.Remove(in.getList(Integer.MAX_VALUE, () -> readRemoval(in)));
             case PUT_POLICY, PUT_POLICY_WITH_SEATS ->
                 new Command.PutPolicy(readGroup(in), readPolicy(in, tag == PUT_POLICY_WITH_SEATS));
             case KV_PUT, KV_DELETE -> readKvWrite(in, tag);
@@ -394,51 +387,33 @@ public final class EntryCodec {
             case RECOVER, RECOVER_WITH_NEW_TOKENS ->
                 new Command.Recover(
                         in.getSize(Command.Recover.MAX_EPOCH), in.getLong(), tag == RECOVER_WITH_NEW_TOKENS);
-            case TICK -> {
-                int count = in.getSize(NodeRecord.MAX_NODES);
-                List<Command.Beat> beats = new ArrayList<>(count);
-                for (int i = 0; i < count; i++) {
-                    beats.add(readBeat(in));
-                }
-                yield new Command.Tick(beats);
-            }
-            case ASSIGN -> {
-                int count = in.getSize(Integer.MAX_VALUE);
-                List<Command.Assignment> assignments = new ArrayList<>();
-                for (int i = 0; i < count; i++) {
-                    assignments.add(new Command.Assignment(
-                            readGroup(in),
-                            in.getString(TEXT_BYTES),
-                            in.getLong(),
-                            in.getSize(Integer.MAX_VALUE),
-                            in.getString(TEXT_BYTES),
-                            in.getBoolean()));
-                }
-                yield new Command.Assign(assignments);
-            }
+            case TICK -> new Command.Tick(in.getList(NodeRecord.MAX_NODES, () -> readBeat(in)));
+            case ASSIGN ->
+                new Command.Assign(in.getList(
+                        Integer.MAX_VALUE,
+                        () -> new Command.Assignment(
+                                readGroup(in),
+                                in.getString(TEXT_BYTES),
+                                in.getLong(),
+                                in.getSize(Integer.MAX_VALUE),
+                                in.getString(TEXT_BYTES),
+                                in.getBoolean())));
             case REVOKE -> new Command.Revoke(readGroup(in), in.getString(TEXT_BYTES), readOptionalLong(in));
             case WITHDRAW ->
                 new Command.Withdraw(readGroup(in), in.getString(TEXT_BYTES), new UUID(in.getLong(), in.getLong()));
-            case AMEND -> {
-                GroupKey group = readGroup(in);
-                String memberId = in.getString(TEXT_BYTES);
-                OptionalLong incarnation = readOptionalLong(in);
-                List<Command.Amendment> amendments = new ArrayList<>();
-                for (int left = in.getSize(MAX_AMENDMENTS); left > 0; left--) {
-                    amendments.add(readAmendment(in));
-                }
-                yield new Command.Amend(group, memberId, incarnation, amendments);
-            }
+            case AMEND ->
+                new Command.Amend(
+                        readGroup(in),
+                        in.getString(TEXT_BYTES),
+                        readOptionalLong(in),
+                        in.getList(MAX_AMENDMENTS, () -> readAmendment(in)));
             case REJOIN -> new Command.Rejoin(readGroup(in), MemberSpec.ofPacked(in.getBytes(MemberSpec.MAX_BYTES)));
             case DELETE_GROUP -> new Command.DeleteGroup(readGroup(in));
             case IF_LEADER -> new Command.IfLeader(readGroup(in), in.getLong(), readKvWrite(in, in.getByte()));
-            case REVOKE_SUSPECTED -> {
-                List<Command.SuspectedMember> members = new ArrayList<>();
-                for (int left = in.getSize(Command.RevokeSuspected.MAX_MEMBERS); left > 0; left--) {
-                    members.add(new Command.SuspectedMember(readGroup(in), in.getString(TEXT_BYTES), in.getLong()));
-                }
-                yield new Command.RevokeSuspected(members);
-            }
+            case REVOKE_SUSPECTED ->
+                new Command.RevokeSuspected(in.getList(
+                        Command.RevokeSuspected.MAX_MEMBERS,
+                        () -> new Command.SuspectedMember(readGroup(in), in.getString(TEXT_BYTES), in.getLong())));
             case PUT_SHARDS -> new Command.PutShards(readGroup(in), in.getSize(Limits.SHARDS));
             case MOVE_SHARDS -> new Command.MoveShards(readGroup(in), ShardCodec.readMoves(in));
             case REPORT_SHARDS -> readReport(in, false);
@@ -466,17 +441,15 @@ public final class EntryCodec {
     }
 
     private static Command readSeatMoves(WireReader in) {
-        List<Command.SeatMove> moves = new ArrayList<>();
-        for (int left = in.getSize(Integer.MAX_VALUE); left > 0; left--) {
-            moves.add(new Command.SeatMove(
-                    readGroup(in),
-                    in.getString(TEXT_BYTES),
-                    in.getLong(),
-                    in.getSize(Integer.MAX_VALUE),
-                    in.getSize(Integer.MAX_VALUE),
-                    in.getString(TEXT_BYTES)));
-        }
-        return new Command.MoveSeats(moves);
+        return new Command.MoveSeats(in.getList(
+                Integer.MAX_VALUE,
+                () -> new Command.SeatMove(
+                        readGroup(in),
+                        in.getString(TEXT_BYTES),
+                        in.getLong(),
+                        in.getSize(Integer.MAX_VALUE),
+                        in.getSize(Integer.MAX_VALUE),
+                        in.getString(TEXT_BYTES))));
     }
 
     private static Command.KvWrite readKvWrite(WireReader in, int tag) {

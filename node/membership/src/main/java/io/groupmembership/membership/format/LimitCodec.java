@@ -5,7 +5,6 @@ import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.NamespaceLimit;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The encoding of the limits of namespaces, in log entries and snapshots. */
@@ -23,11 +22,9 @@ public final class LimitCodec {
     }
 
     public static List<NamespaceLimitSetting> read(WireReader in) {
-        List<NamespaceLimitSetting> settings = new ArrayList<>();
-        for (int left = in.getSize(MAX_SETTINGS); left > 0; left--) {
-            settings.add(new NamespaceLimitSetting(
-                    in.getString(Limits.NAME_CHARACTERS), LIMITS.get(in.getSize(LIMITS.size() - 1)), in.getLong()));
-        }
-        return settings;
+        return in.getList(
+                MAX_SETTINGS,
+                () -> new NamespaceLimitSetting(
+                        in.getString(Limits.NAME_CHARACTERS), LIMITS.get(in.getSize(LIMITS.size() - 1)), in.getLong()));
     }
 }

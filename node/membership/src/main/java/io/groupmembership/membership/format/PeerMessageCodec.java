@@ -7,7 +7,6 @@ import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,13 @@ public final class PeerMessageCodec {
     private static final int VERSION = 1;
     private static final int TEXT_BYTES = 4_096;
 
+    // tags of messages
+    private static final int NODE_REPORT = 1;
+    private static final int SUSPICIONS = 2;
+    private static final int PROBE_REQUESTS = 3;
+    private static final int PROBE_RESULTS = 4;
+    private static final int SEAT_REPORTS = 5;
+
     private PeerMessageCodec() {}
 
     public static byte[] encode(PeerMessage message) {
@@ -27,7 +33,7 @@ public final class PeerMessageCodec {
         out.putByte(VERSION);
         switch (message) {
             case PeerMessage.NodeReport(Command.Beat beat, Map<GroupKey, Integer> missing) -> {
-                EntryCodec.write(out.putByte(1), beat);
+                EntryCodec.write(out.putByte(NODE_REPORT), beat);
                 out.putSize(missing.size());
                 missing.forEach((group, members) -> {
                     EntryCodec.write(out, group);
@@ -35,11 +41,11 @@ public final class PeerMessageCodec {
                 });
             }
             case PeerMessage.Suspicions(List<Command.Removal> targets) -> {
-                out.putByte(2).putSize(targets.size(), MAX_ITEMS);
+                out.putByte(SUSPICIONS).putSize(targets.size(), MAX_ITEMS);
                 targets.forEach(target -> EntryCodec.write(out, target));
             }
             case PeerMessage.ProbeRequests(String requester, List<PeerMessage.ProbeRequest> requests) -> {
-                out.putByte(3).putString(requester, TEXT_BYTES).putSize(requests.size(), MAX_ITEMS);
+                out.putByte(PROBE_REQUESTS).putString(requester, TEXT_BYTES).putSize(requests.size(), MAX_ITEMS);
                 requests.forEach(request -> {
                     EntryCodec.write(out, request.group());
                     out.putString(request.memberId(), TEXT_BYTES)
@@ -48,12 +54,12 @@ public final class PeerMessageCodec {
                 });
             }
             case PeerMessage.SeatReports(List<PeerMessage.SeatReport> reports) -> {
-                out.putByte(5).putSize(reports.size(), MAX_ITEMS);
+                out.putByte(SEAT_REPORTS).putSize(reports.size(), MAX_ITEMS);
                 reports.forEach(report -> EntryCodec.write(
                         out.putByte(report.seat() - 1).putByte(report.state().ordinal()), report.target()));
             }
             case PeerMessage.ProbeResults(String by, List<PeerMessage.ProbeResult> results) -> {
-                out.putByte(4).putString(by, TEXT_BYTES).putSize(results.size(), MAX_ITEMS);
+                out.putByte(PROBE_RESULTS).putString(by, TEXT_BYTES).putSize(results.size(), MAX_ITEMS);
                 results.forEach(result -> out.putLong(result.incarnation())
                         .putSize(result.assignmentEpoch())
                         .putBoolean(result.reached()));
@@ -83,7 +89,7 @@ public final class PeerMessageCodec {
     private static PeerMessage read(WireReader in) {
         int tag = in.getByte();
         return switch (tag) {
-            case 1 -> {
+            case NODE_REPORT -> {
                 Command.Beat beat = EntryCodec.readBeat(in);
                 Map<GroupKey, Integer> missing = new HashMap<>();
                 for (int left = in.getSize(Integer.MAX_VALUE); left > 0; left--) {
@@ -91,46 +97,30 @@ public final class PeerMessageCodec {
                 }
                 yield new PeerMessage.NodeReport(beat, missing);
             }
-            case 2 -> {
-                List<Command.Removal> targets = new ArrayList<>();
-                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
-                    targets.add(EntryCodec.readRemoval(in));
-                }
-                yield new PeerMessage.Suspicions(targets);
-            }
-            case 3 -> {
-                String requester = in.getString(TEXT_BYTES);
-                List<PeerMessage.ProbeRequest> requests = new ArrayList<>();
-                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
-                    requests.add(new PeerMessage.ProbeRequest(
-                            EntryCodec.readGroup(in),
-                            in.getString(TEXT_BYTES),
-                            in.getLong(),
-                            in.getSize(Integer.MAX_VALUE)));
-                }
-                yield new PeerMessage.ProbeRequests(requester, requests);
-            }
-            case 4 -> {
-                String by = in.getString(TEXT_BYTES);
-                List<PeerMessage.ProbeResult> results = new ArrayList<>();
-                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
-                    results.add(
-                            new PeerMessage.ProbeResult(in.getLong(), in.getSize(Integer.MAX_VALUE), in.getBoolean()));
-                }
-                yield new PeerMessage.ProbeResults(by, results);
-            }
-            case 5 -> {
-                List<PeerMessage.SeatReport> reports = new ArrayList<>();
-                PeerMessage.SeatState[] states = PeerMessage.SeatState.values();
-                for (int left = in.getSize(MAX_ITEMS); left > 0; left--) {
-                    reports.add(new PeerMessage.SeatReport(
-                            1 + in.getSize(Member.THREE_SEATS.size() - 1),
-                            states[in.getSize(states.length - 1)],
-                            EntryCodec.readRemoval(in)));
-                }
-                yield new PeerMessage.SeatReports(reports);
-            }
+            case SUSPICIONS -> new PeerMessage.Suspicions(in.getList(MAX_ITEMS, () -> EntryCodec.readRemoval(in)));
+            case PROBE_REQUESTS ->
+                new PeerMessage.ProbeRequests(in.getString(TEXT_BYTES), in.getList(MAX_ITEMS, () -> readRequest(in)));
+            case PROBE_RESULTS ->
+                new PeerMessage.ProbeResults(in.getString(TEXT_BYTES), in.getList(MAX_ITEMS, () -> readResult(in)));
+            case SEAT_REPORTS -> new PeerMessage.SeatReports(in.getList(MAX_ITEMS, () -> readSeatReport(in)));
             default -> throw new CorruptDataException("unknown tag of a message: " + tag);
         };
+    }
+
+    private static PeerMessage.ProbeRequest readRequest(WireReader in) {
+        return new PeerMessage.ProbeRequest(
+                EntryCodec.readGroup(in), in.getString(TEXT_BYTES), in.getLong(), in.getSize(Integer.MAX_VALUE));
+    }
+
+    private static PeerMessage.ProbeResult readResult(WireReader in) {
+        return new PeerMessage.ProbeResult(in.getLong(), in.getSize(Integer.MAX_VALUE), in.getBoolean());
+    }
+
+    private static PeerMessage.SeatReport readSeatReport(WireReader in) {
+        PeerMessage.SeatState[] states = PeerMessage.SeatState.values();
+        return new PeerMessage.SeatReport(
+                1 + in.getSize(Member.THREE_SEATS.size() - 1),
+                states[in.getSize(states.length - 1)],
+                EntryCodec.readRemoval(in));
     }
 }

@@ -7,7 +7,6 @@ import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The encoding of a batch's results, for the leader's answer and for snapshots: a tag each, then fields. */
@@ -63,12 +62,7 @@ public final class ResultCodec {
 
     /** Reads the results of a batch. */
     public static List<Result> readBatch(WireReader in) {
-        int count = in.getSize(EntryCodec.MAX_REQUESTS);
-        List<Result> results = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            results.add(read(in));
-        }
-        return List.copyOf(results);
+        return List.copyOf(in.getList(EntryCodec.MAX_REQUESTS, () -> read(in)));
     }
 
     /**
@@ -76,12 +70,7 @@ public final class ResultCodec {
      * recursion.
      */
     private static List<Result> readJoins(WireReader in) {
-        int count = in.getSize(Limits.BATCH_MEMBERS);
-        List<Result> results = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            results.add(read(in, in.getByte()));
-        }
-        return List.copyOf(results);
+        return List.copyOf(in.getList(Limits.BATCH_MEMBERS, () -> read(in, in.getByte())));
     }
 
     public static void write(WireWriter out, Result result) {

@@ -6,7 +6,6 @@ import io.groupmembership.membership.wire.WireWriter;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -53,22 +52,13 @@ public final class ShardCodec {
     }
 
     public static List<ShardFailure> readFailures(WireReader in) {
-        return readList(
-                in,
+        return in.getList(
                 ShardFailure.MAX,
                 () -> new ShardFailure(
                         in.getSize(LAST_SHARD), in.getSize(ShardFailure.LAST_EXIT_CODE), in.getBoolean()));
     }
 
     private static <T> List<T> readList(WireReader in, Supplier<T> item) {
-        return readList(in, Limits.SHARDS, item);
-    }
-
-    private static <T> List<T> readList(WireReader in, int max, Supplier<T> item) {
-        List<T> items = new ArrayList<>();
-        for (int left = in.getSize(max); left > 0; left--) {
-            items.add(item.get());
-        }
-        return items;
+        return in.getList(Limits.SHARDS, item);
     }
 }

@@ -6,7 +6,6 @@ import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.membership.wire.WireReader;
 import io.groupmembership.membership.wire.WireWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -66,11 +65,7 @@ public record LogPosition(
         }
         long term = in.getLong();
         long commitIndex = in.getLong();
-        int count = in.getSize(MAX_VOTERS);
-        List<String> voters = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            voters.add(in.getString(TEXT_BYTES));
-        }
+        List<String> voters = in.getList(MAX_VOTERS, () -> in.getString(TEXT_BYTES));
         FormatSupport formats = readFormats(in);
         Optional<StateSize> capacity =
                 in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));

@@ -2,6 +2,7 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState.ApplyContext;
@@ -64,6 +65,10 @@ final class GroupState {
     /** Returns the log index of the last change, which rules use instead of the time. */
     long changedAtIndex() {
         return changedAtIndex;
+    }
+
+    GroupView.Summary summary() {
+        return new GroupView.Summary(key, view, members.size(), leaderId(), changedAtMillis);
     }
 
     void advanceView(long atMillis, long atIndex) {

@@ -34,7 +34,7 @@ class LeadRules {
             ViewBuilder next = new ViewBuilder(tables, group, context);
             if (transferee.equals(leader)) {
                 // cancel the request to yield; an agent that has already seen it hands over anyway
-                next.amend(leader.leading(leader.eligibility().yielding(false)));
+                next.amend(leader.withEligibility(leader.eligibility().yielding(false)));
             } else {
                 makeNext(transferee, ahead(group, transferee), next);
                 if (move.now()) {
@@ -54,7 +54,7 @@ class LeadRules {
         if (!leader.hasLease()) {
             next.amend(sendToBack(leader), MemberChangeType.HANDED_OVER);
         } else if (!leader.eligibility().yields()) {
-            next.amend(leader.leading(leader.eligibility().yielding(true)), MemberChangeType.ASKED_TO_YIELD);
+            next.amend(leader.withEligibility(leader.eligibility().yielding(true)), MemberChangeType.ASKED_TO_YIELD);
         }
     }
 
@@ -66,7 +66,7 @@ class LeadRules {
         long order = member.spec().hasAgent()
                 ? LeadEligibility.NEVER
                 : tables.sequence().nextIncarnation();
-        return member.leading(member.eligibility().withOrder(order));
+        return member.withEligibility(member.eligibility().withOrder(order));
     }
 
     /** Returns the result of a command that is refused or has no effect. */

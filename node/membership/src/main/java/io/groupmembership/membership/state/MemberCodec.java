@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The encoding of nodes, and of groups with their members, in a {@link SnapshotCodec}. */
-public final class MemberCodec {
+final class MemberCodec {
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;
 

@@ -408,11 +408,11 @@ class MemberRules {
                 updateEligibility(member, eligibility.with(eligibility.drained(), !ready), next);
             case Command.Amendment.Leads(boolean willing) ->
                 willing
-                        ? member.leading(assignOrderIfEligible(member, eligibility))
-                        : member.leading(eligibility.withOrder(LeadEligibility.NEVER));
+                        ? member.withEligibility(assignOrderIfEligible(member, eligibility))
+                        : member.withEligibility(eligibility.withOrder(LeadEligibility.NEVER));
             case Command.Amendment.GivesUp(long token) ->
                 isCurrentToken(token, eligibility)
-                        ? member.leading(eligibility.withOrder(LeadEligibility.NEVER))
+                        ? member.withEligibility(eligibility.withOrder(LeadEligibility.NEVER))
                         : member;
             case Command.Amendment.Described(var metadata) ->
                 member.withSpec(member.spec().withMetadata(metadata));
@@ -431,12 +431,13 @@ class MemberRules {
      */
     private Member updateEligibility(Member member, LeadEligibility eligibility, ViewBuilder next) {
         if (eligibility.holdsBack(member.spec())) {
-            return member.leading(
+            return member.withEligibility(
                     mayBelieveToLead(member, next.group())
                             ? eligibility
                             : eligibility.withOrder(LeadEligibility.NEVER));
         }
-        return member.leading(member.spec().hasAgent() ? eligibility : assignOrderIfEligible(member, eligibility));
+        return member.withEligibility(
+                member.spec().hasAgent() ? eligibility : assignOrderIfEligible(member, eligibility));
     }
 
     boolean mayBelieveToLead(Member member, GroupState group) {

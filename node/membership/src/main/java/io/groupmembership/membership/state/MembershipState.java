@@ -447,10 +447,7 @@ public final class MembershipState {
 
     /** Returns all groups, by namespace and name. */
     public List<GroupView.Summary> groups() {
-        return tables.groups().all().stream()
-                .map(group -> new GroupView.Summary(
-                        group.key(), group.view(), group.members().size(), group.leaderId(), group.changedAtMillis()))
-                .toList();
+        return tables.groups().all().stream().map(GroupState::summary).toList();
     }
 
     /** Returns the changes that lead from a view to the current one; empty if the watcher must start over. */
@@ -536,7 +533,7 @@ public final class MembershipState {
         return tables.nodes().find(nodeId);
     }
 
-    /** Returns the nodeId of the node in a slot, empty for {@link NodeTable#NO_NODE}. */
+    /** Returns the nodeId of the node in a slot, empty for {@code NodeTable.NO_NODE}. */
     public String nodeIdOf(int monitorSlot) {
         return tables.nodes().nodeId(monitorSlot);
     }
@@ -549,8 +546,7 @@ public final class MembershipState {
     /** Visits all members that the node in this slot monitors, by group and join order. */
     public void forEachMonitoredBy(int slot, BiConsumer<GroupView.Summary, Member> visitor) {
         for (GroupState group : tables.groups().all()) {
-            GroupView.Summary summary = new GroupView.Summary(
-                    group.key(), group.view(), group.members().size(), group.leaderId(), group.changedAtMillis());
+            GroupView.Summary summary = group.summary();
             group.members().forEach(member -> {
                 if (member.seatsAt(slot) > 0) {
                     visitor.accept(summary, member);

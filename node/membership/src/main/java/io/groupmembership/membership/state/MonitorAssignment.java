@@ -11,7 +11,7 @@ import io.groupmembership.membership.MemberSpec;
  * its fair share: then the next highest wins (Mirrokni, Thorup and Zadimoghaddam, 2018). So the choice is the same on
  * every node, members spread evenly, and if a node dies, only its own members move.
  */
-public final class MonitorAssignment {
+final class MonitorAssignment {
     static final int SLACK_PERCENT = 25;
 
     private MonitorAssignment() {}

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** All nodes that ever registered, by slot, with the number of members that each monitors. */
-public final class NodeTable {
+final class NodeTable {
     static final int NO_NODE = -1;
 
     private final List<NodeRecord> records = new ArrayList<>();

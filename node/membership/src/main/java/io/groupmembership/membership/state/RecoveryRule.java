@@ -76,7 +76,7 @@ final class RecoveryRule {
             }
             renewed.sort(Comparator.comparingLong(Member::leadOrder));
             for (Member member : renewed) {
-                next.amend(member.leading(
+                next.amend(member.withEligibility(
                         member.eligibility().withOrder(tables.sequence().nextIncarnation())));
             }
             next.install();

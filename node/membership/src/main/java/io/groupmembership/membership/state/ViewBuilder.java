@@ -103,7 +103,7 @@ final class ViewBuilder {
                 spec.standsBy() ? LeadEligibility.NOT_READY.withOrder(incarnation) : eligibility,
                 List.of());
         if (spec.joinsDrained() || tables.drains().has(group.key(), spec.memberId())) {
-            member = member.leading(
+            member = member.withEligibility(
                     new LeadEligibility(true, member.eligibility().unready(), LeadEligibility.NEVER));
         }
         if (policy.wantsSeatsFor(spec)
@@ -158,6 +158,7 @@ final class ViewBuilder {
         amended.add(member.forHistory());
     }
 
+    /** Makes this the current view, records it in the history and emits its events, unless nothing has changed. */
     void install() {
         if (joined.isEmpty() && left.isEmpty() && amended.isEmpty()) {
             return;

@@ -7,6 +7,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +99,15 @@ public final class WireReader {
             throw new CorruptDataException("the data ends within a value of " + count + " bytes");
         }
         position += count;
+    }
+
+    /** Reads a count of at most {@code max}, and then that many items. */
+    public <T> List<T> getList(int max, Supplier<T> item) {
+        List<T> items = new ArrayList<>();
+        for (int left = getSize(max); left > 0; left--) {
+            items.add(item.get());
+        }
+        return items;
     }
 
     public String getString(int maxBytes) {

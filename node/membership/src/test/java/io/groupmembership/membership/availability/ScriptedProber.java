@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Answers as a test has said, and at once unless the test holds the answers back. */
+/** A prober with answers that the test sets. It answers at once, unless the test holds the answers back. */
 public final class ScriptedProber implements AvailabilityProber {
 
     public final Map<String, Availability> answers = new HashMap<>();

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The monitor of node-2, with node-1 and node-3 beside it, in milliseconds of virtual time. What it wants done is
- * written down, as "7000 ping m-1". The first round of each member is 2 s after its watch began; members that answer
- * ack each ping at once.
+ * Runs the monitor of node-2, with node-1 and node-3 as peers, in milliseconds of virtual time. Its actions are
+ * recorded as lines such as "7000 ping m-1". A member's first round starts 2 s after its monitoring begins, and members
+ * that answer ack each ping at once.
  */
 final class MonitorTranscript implements MonitorActions {
     static final GroupPolicy POLICY = new GroupPolicy(5_000, 3, 1_000);

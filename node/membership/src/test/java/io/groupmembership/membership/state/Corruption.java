@@ -3,7 +3,7 @@ package io.groupmembership.membership.state;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** What disks and networks do to bytes. */
+/** Corrupts bytes as a disk or a network might, by flipping, dropping or inserting some. */
 final class Corruption {
     private Corruption() {}
 

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** One of everything that the formats have, to pin their bytes with. */
+/** Sample entries, results and states, whose bytes the golden files pin. */
 final class FormatSamples {
     private FormatSamples() {}
 

@@ -115,10 +115,10 @@ final class FullState {
         members.add(member(agent()).revoked(new Member.Revocation(LeaveReason.EVICTED, Optional.empty())));
         members.add(member(spec(HeartbeatMode.HTTP)).assignedTo(NodeTable.NO_NODE));
         if (level.includes(FormatLevel.LEVEL_2)) {
-            members.add(member(agent().leadingWhenReady()).leading(new LeadEligibility(true, false, next())));
+            members.add(member(agent().leadingWhenReady()).withEligibility(new LeadEligibility(true, false, next())));
         }
         if (level.includes(FormatLevel.LEVEL_5)) {
-            members.add(member(agent().standingBy()).leading(new LeadEligibility(false, true, next())));
+            members.add(member(agent().standingBy()).withEligibility(new LeadEligibility(false, true, next())));
             members.add(member(spec(HeartbeatMode.TCP).asPodWithoutAgent()));
         }
         if (level.includes(FormatLevel.LEVEL_6)) {
@@ -127,7 +127,8 @@ final class FullState {
                             new Member.Seat(3, next()), new Member.Seat(0, next()), new Member.Seat(2, next()))));
         }
         if (level.includes(FormatLevel.LEVEL_8)) {
-            members.add(member(agent().runningWhileLeader()).leading(new LeadEligibility(false, false, next(), true)));
+            members.add(member(agent().runningWhileLeader())
+                    .withEligibility(new LeadEligibility(false, false, next(), true)));
             members.add(member(agent().joiningDrained()));
         }
         return members;
@@ -175,7 +176,7 @@ final class FullState {
                 ? List.of(
                         present.get(3).forHistory(),
                         member(agent())
-                                .leading(new LeadEligibility(false, true, next()))
+                                .withEligibility(new LeadEligibility(false, true, next()))
                                 .forHistory())
                 : List.of();
         ViewChange.Details news = level.includes(FormatLevel.LEVEL_8)
@@ -235,8 +236,9 @@ final class FullState {
         RestoreLeaseWait.begin(state.store(), state.recoveryEpoch(), next());
         keep(member(spec(HeartbeatMode.TCP)));
         if (level.includes(FormatLevel.LEVEL_4)) {
-            keep(member(spec(HeartbeatMode.TCP)).leading(new LeadEligibility(true, false, LeadEligibility.NEVER)));
-            keep(member(spec(HeartbeatMode.TCP)).leading(LeadEligibility.NOT_READY));
+            keep(member(spec(HeartbeatMode.TCP))
+                    .withEligibility(new LeadEligibility(true, false, LeadEligibility.NEVER)));
+            keep(member(spec(HeartbeatMode.TCP)).withEligibility(LeadEligibility.NOT_READY));
         }
         if (level.includes(FormatLevel.LEVEL_8)) {
             var _ = state.tables()

@@ -18,7 +18,8 @@ public enum LeadRuleMutation {
                 if (LeadRuleMutation.this == HEIR_MOVES_FORWARD && !ahead.isEmpty()) {
                     Member first = ahead.getFirst();
                     next.amend(sendToBack(first));
-                    next.amend(transferee.leading(transferee.eligibility().withOrder(first.leadOrder())));
+                    next.amend(
+                            transferee.withEligibility(transferee.eligibility().withOrder(first.leadOrder())));
                 } else if (LeadRuleMutation.this != NOBODY_IS_PASSED_OVER) {
                     super.makeNext(transferee, ahead, next);
                 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Everything that a state says to the outside, results of requests apart. */
+/** Collects everything that readers can see of a state, except the results of requests. */
 record ObservableState(
         List<GroupView> views,
         List<NodeRecord> nodes,

@@ -34,8 +34,8 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
 /**
- * A random log of a small cluster: few groups, ids, instances and keys, so that everything collides with everything.
- * Each entry is drawn from one number and from the state that it meets: half of what it names is there, half is not.
+ * A random log of a small cluster, with so few groups, ids, instances and keys that commands conflict all the time.
+ * Each entry is generated from one number and the current state, so that half of the things that it names exist.
  */
 record Schedule(List<LogEntry> entries) {
     /** Log entries that are not ours lie between those that are. */

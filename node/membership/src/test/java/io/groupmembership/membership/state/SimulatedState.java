@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Opens to the simulator what the rules keep to their package: a state with rules of its own, and its snapshot. */
+/** Gives the simulator access to package-private parts: a state with replaced rules, and its snapshot. */
 public final class SimulatedState {
     private SimulatedState() {}
 

@@ -135,7 +135,7 @@ class UniformAgreementTest {
                     heard.computeIfPresent(
                             amended.incarnation(),
                             (incarnation, member) ->
-                                    member.withSpec(amended.spec()).leading(amended.eligibility()));
+                                    member.withSpec(amended.spec()).withEligibility(amended.eligibility()));
                 }
             }
 

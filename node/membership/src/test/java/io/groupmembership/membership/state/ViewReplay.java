@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A watcher that knows views by their changes alone: those who left go first, then those who joined come in. */
+/**
+ * A watcher that rebuilds views from their changes: it first removes the members that left, and then adds those that
+ * joined.
+ */
 final class ViewReplay {
     /** One group as the watcher has it. */
     static final class Seen {
