@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks tokens and rights. No method blocks, except {@link #refresh}. Each future completes within a few seconds and
- * never fails: if the authority has no answer, the result says so.
+ * Authenticates tokens and decides on rights, from a policy file or through Kubernetes. No method blocks, except
+ * {@link #refresh}. Each future completes within a few seconds and never fails: if the authority has no answer, the
+ * result says so.
  */
 public interface AccessAuthority {
     CompletableFuture<Authentication> authenticate(String token);
@@ -22,7 +23,7 @@ public interface AccessAuthority {
     /** Whether pods of a namespace may join at all. */
     CompletableFuture<AccessDecision> decideOnNamespace(String namespace);
 
-    /** Whether a namespace may get its first data, from a caller who has the right to write there. */
+    /** Whether an empty namespace may be written to, given that the caller has the right to write there. */
     default CompletableFuture<AccessDecision> decideOnFirstData(String namespace) {
         return decideOnNamespace(namespace);
     }
@@ -30,12 +31,12 @@ public interface AccessAuthority {
     /** Whether a pod with this uid has the label of this group. */
     CompletableFuture<AccessDecision> decideOnLabel(PodIdentity pod, String group);
 
-    /** Whether the authority is away. One that is only busy, or that refuses this node, is not. */
+    /** Whether the authority can't be reached. This is false if it is only busy, or refuses this node. */
     default boolean isUnreachable() {
         return false;
     }
 
-    /** Whether it has so many open questions that joins must wait, to leave room for the requests of members. */
+    /** Whether so many checks are in flight that joins must wait, to leave capacity for the requests of members. */
     default boolean isBusy() {
         return false;
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * The authority and the rate limits for callers; none of it applies if access is open.
+ * Combines the authority that decides on access with the rate limits for callers. Neither applies if access is open.
  *
  * @param authority empty if access is open
  */
@@ -33,10 +33,10 @@ public record AccessControl(Optional<AccessAuthority> authority, RateLimiter per
 
         record Allow(String reason) implements AccessDecision {}
 
-        /** Denied; asking again gives the same answer. */
+        /** Access is denied, and a retry would get the same answer. */
         record Deny(String reason) implements AccessDecision {}
 
-        /** The authority could not answer; it may be asked again. */
+        /** The authority could not answer, and a retry may succeed. */
         record Unknown(String reason) implements AccessDecision {}
     }
 }

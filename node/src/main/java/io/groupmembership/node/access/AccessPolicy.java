@@ -66,7 +66,7 @@ public final class AccessPolicy {
         return new AccessDecision.Deny("no rule in the policy allows it");
     }
 
-    /** 64 hexadecimal digits. */
+    /** Returns the token's SHA-256 as 64 hexadecimal digits. */
     public static String sha256(String token) {
         try {
             return HexFormat.of()

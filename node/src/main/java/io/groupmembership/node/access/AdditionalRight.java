@@ -3,7 +3,10 @@ package io.groupmembership.node.access;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The right that a request for keys needs in addition to that of its operation, because its answer reveals more. */
+/**
+ * Finds the second right that some requests for keys need, because their responses reveal more than the operation's own
+ * right covers.
+ */
 public final class AdditionalRight {
     private AdditionalRight() {}
 

@@ -7,6 +7,6 @@ public sealed interface Authentication {
     /** The credentials are invalid. */
     record Refused(String reason) implements Authentication {}
 
-    /** The authority could not answer; it may be asked again. */
+    /** The authority could not answer, and a retry may succeed. */
     record Unknown(String reason) implements Authentication {}
 }

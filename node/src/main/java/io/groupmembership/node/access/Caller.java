@@ -24,7 +24,7 @@ public record Caller(CredentialType proof, String user, String uid, Set<String> 
         NONE,
         CERTIFICATE,
         TOKEN,
-        /** Counts only during an outage of the authority. */
+        /** A member's heartbeat key, which is accepted only while the authority is unreachable. */
         HEARTBEAT_KEY
     }
 

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds out why a pod's membership was revoked, for the record of its removal. A revocation in the log has no cause, so
- * the leader looks at the pod while the lease runs out. If the leader changes meanwhile, the record names no cause.
+ * the Raft leader looks up the pod while the lease runs out. If the leader changes meanwhile, the record names no
+ * cause.
  */
 public final class EvictionCauses implements StateListener {
     private static final String POD = "pod";
@@ -32,7 +33,7 @@ public final class EvictionCauses implements StateListener {
     private final PodSource pods;
     private final BooleanSupplier leads;
 
-    /** By incarnation, until the member is gone. */
+    /** The cause for each revoked incarnation, which is kept until the member is removed. */
     private final Map<Long, Optional<Probe>> causes = new ConcurrentHashMap<>();
 
     /** @param leads whether this node leads the cluster */
@@ -42,7 +43,7 @@ public final class EvictionCauses implements StateListener {
         this.leads = leads;
     }
 
-    /** A pod's fate as it appears in the record of a removal; empty if the member lives on. */
+    /** Describes what happened to a pod, for the record of a removal. Returns empty if the member stays. */
     public static Optional<Probe> finding(String nodeId, RunStatus fate) {
         return switch (fate) {
             case RunStatus.Running _ -> Optional.empty();

@@ -10,9 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of answers that expire. Concurrent questions that are equal are asked once. Each kind of answer has a limit,
- * and the oldest are dropped; good answers are kept apart from the others and from pending questions, so that a flood
- * of invalid questions can't evict them.
+ * Caches the results of asynchronous lookups until they expire. Concurrent lookups of one key share a single call.
+ *
+ * <p>Positive results are kept apart from negative and pending ones, so that a flood of invalid keys can't evict them.
+ * Each of the two parts has a size limit, beyond which its oldest entries are dropped.
  */
 public final class ExpiringCache<K, V> {
     private static final class Entry<V> {
@@ -54,7 +55,11 @@ public final class ExpiringCache<K, V> {
         };
     }
 
-    /** @param loader returns a future that never fails */
+    /**
+     * Returns the cached or pending result, or else calls the loader.
+     *
+     * @param loader returns a future that never fails
+     */
     public CompletableFuture<V> get(K key, Supplier<CompletableFuture<V>> loader) {
         CompletableFuture<V> result = new CompletableFuture<>();
         Entry<V> pending = new Entry<>(result);
@@ -70,7 +75,7 @@ public final class ExpiringCache<K, V> {
             others.remove(key);
             others.put(key, pending);
         }
-        // ask outside the lock: the future may complete at once
+        // load outside the lock, because the future may complete at once
         var _ = loader.get().thenAccept(answer -> {
             store(key, pending, answer);
             result.complete(answer);

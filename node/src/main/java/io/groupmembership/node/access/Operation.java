@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An operation that a port serves.
+ * One HTTP method and path that a port serves, with the right that it needs.
  *
  * @param method GET, PUT, POST or DELETE; HEAD counts as GET
  * @param template segments; a name in braces stands for one segment, or for one or more if it ends with a star, as only

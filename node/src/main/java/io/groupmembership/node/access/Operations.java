@@ -22,7 +22,7 @@ public final class Operations {
     private static final String KEY_IF_OWNER = GROUP + "/if-owner/{shard}/{token}/kv/{key*}";
     private static final String OWN_SHARDS = GROUP + "/members/{memberId}/shards";
 
-    /** At the clients' port. */
+    /** The operations of the client port. */
     public static final Operations CLIENT_PORT = new Operations(List.of(
             Operation.open("GET", "/"),
             Operation.open("GET", "/page/{file*}"),
@@ -78,7 +78,7 @@ public final class Operations {
             Operation.of("PUT", KEY_IF_OWNER, "update", "keys", "key"),
             Operation.of("DELETE", KEY_IF_OWNER, "delete", "keys", "key")));
 
-    /** At the admin port. */
+    /** The operations of the admin port. */
     public static final Operations ADMIN_PORT = new Operations(List.of(
             Operation.of("GET", "/v1/raft", "get", "raft"),
             Operation.of("GET", "/v1/backup", "get", "backups"),
@@ -111,7 +111,7 @@ public final class Operations {
         return resources;
     }
 
-    /** @param path decoded */
+    /** Finds the operation for a method and a decoded path. */
     public Optional<Match> match(String method, String path) {
         String served = method.equals("HEAD") ? "GET" : method;
         List<String> segments = Operation.segments(path);

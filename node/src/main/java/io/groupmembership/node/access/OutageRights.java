@@ -4,14 +4,14 @@ import io.groupmembership.protocol.api.AmendRequest;
 import java.util.List;
 
 /**
- * What a member may do with its heartbeat key alone, while the authority is unreachable: read its own group, and give up
- * its own lead and shards. A handover needs no more, and none of it takes anything from another member.
+ * Defines what a member may do with its heartbeat key alone, while the authority is unreachable: read its own group,
+ * and give up its own lead and shards. That is all that a handover needs, and it takes nothing from other members.
  */
 public final class OutageRights {
     private OutageRights() {}
 
     /**
-     * Whether the operation is one of these, in the group of the path. The body of a change still has to be checked.
+     * Whether the member may call this operation on the group in the path. The body of a change needs its own check.
      *
      * @param incarnations the values of the query parameter
      */
@@ -31,7 +31,10 @@ public final class OutageRights {
         };
     }
 
-    /** Whether a change only takes work away. The lead must name its token, or a repetition could end a later term. */
+    /**
+     * Whether a change only gives up work. To give up the lead it must name the token, or a replay could end a later
+     * term.
+     */
     public static boolean onlyGivesUp(AmendRequest change) {
         return change.metadata() == null
                 && change.keep() == null

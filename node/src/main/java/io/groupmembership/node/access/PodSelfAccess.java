@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a pod may do without a rule: join a group of its own namespace under its own name, leave it, and read it while
- * it is a member or has its label. The uid identifies a pod: it does not own a member that another pod of the same name
- * created.
+ * Defines what a pod may do without being granted any right: join a group of its own namespace under its own name,
+ * leave it, and read it while it is a member or has its label. A pod is identified by its uid, so it does not own a
+ * member that another pod of the same name created.
  */
 public final class PodSelfAccess {
     /** The metadata key with the uid of the member's pod. */
     public static final String POD_UID = PodRun.POD_UID;
 
-    /** What the state must confirm first. */
+    /** A condition that the replicated state must meet before the request is allowed. */
     public enum Condition {
         /** Whether the group has this pod as a member. If not, the group's label on the pod counts too. */
         IS_MEMBER,
@@ -26,7 +26,7 @@ public final class PodSelfAccess {
 
     private PodSelfAccess() {}
 
-    /** The question that decides whether a pod may do this; empty if the request is not about the pod itself. */
+    /** Returns the condition under which a pod may do this, or empty if the request is not about the pod itself. */
     public static Optional<Condition> condition(PodIdentity pod, Operations.Match match, ResourceAttributes wanted) {
         if (!pod.namespace().equals(wanted.namespace())) {
             return Optional.empty();
@@ -44,7 +44,11 @@ public final class PodSelfAccess {
         };
     }
 
-    /** @param metadata of the member with the pod's name, if there is one */
+    /**
+     * Evaluates a condition.
+     *
+     * @param metadata the metadata of the member with the pod's name, if there is one
+     */
     public static boolean isMet(Condition condition, PodIdentity pod, Optional<Map<String, String>> metadata) {
         return metadata.map(one -> pod.uid().equals(one.get(POD_UID))).orElse(condition == Condition.IS_NOT_ANOTHER);
     }
@@ -64,7 +68,7 @@ public final class PodSelfAccess {
         return Optional.empty();
     }
 
-    /** @param host of an address in the request to join */
+    /** Returns why a pod may not join with this host in an address, or empty if the host is its own. */
     public static Optional<String> addressProblem(String field, String host, Set<InetAddress> podAddresses) {
         try {
             if (podAddresses.contains(InetAddress.ofLiteral(host))) {

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Looks pods up, without a cache. Lookups don't block; a future completes within a few seconds and never fails. */
 public interface PodSource {
-    /** For nodes without an API server. */
+    /** The source for nodes that have no API server. */
     PodSource NONE = new PodSource() {
         @Override
         public CompletableFuture<PodLookup> lookUp(String namespace, String name) {

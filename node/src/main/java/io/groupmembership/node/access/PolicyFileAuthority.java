@@ -20,8 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A policy that is reloaded while the node runs. A mistake in the file changes nothing, not even at the next start. It
- * is logged, and kept in {@value #MISTAKE_FILE} beside the last good policy until it is fixed: gm status shows it.
+ * Decides on access by a policy file, which is reloaded while the node runs.
+ *
+ * <p>If the file has a mistake, the last good policy stays in force, even after a restart. The mistake is logged, and
+ * is written to {@value #MISTAKE_FILE} beside the last good policy until it is fixed, so that gm status can show it.
  */
 public final class PolicyFileAuthority implements AccessAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFileAuthority.class);

@@ -1,7 +1,7 @@
 package io.groupmembership.node.access;
 
 /**
- * What a request needs, in the terms of Kubernetes' RBAC, in the API group {@code groupmembership.io}.
+ * The right that a request needs, in the terms of Kubernetes RBAC, in the API group {@code groupmembership.io}.
  *
  * @param verb get, list, watch, create, update or delete
  * @param resource as in "groups"
@@ -11,7 +11,7 @@ package io.groupmembership.node.access;
 public record ResourceAttributes(String verb, String resource, String namespace, String name) {
     public static final String API_GROUP = "groupmembership.io";
 
-    /** As a phrase for messages: "create members in namespace default". */
+    /** Returns a phrase for messages, such as "create members in namespace default". */
     public String description() {
         return verb + " " + resource + (name.isEmpty() ? "" : " " + name)
                 + (namespace.isEmpty() ? "" : " in namespace " + namespace);

@@ -41,7 +41,7 @@ public final class TrustedProxies {
     }
 
     /**
-     * If a proxy reports no valid address, that proxy counts as the client.
+     * Returns the client's address. If a proxy reports no valid address, that proxy counts as the client.
      *
      * @param peer the address at the other end of the connection
      * @param forwardedFor the values of all X-Forwarded-For headers, in order
@@ -65,7 +65,7 @@ public final class TrustedProxies {
         return proxies.stream().anyMatch(network -> network.contains(address));
     }
 
-    /** Never looks up a name. */
+    /** Parses an IP address, and never resolves a name. */
     private static Optional<InetAddress> address(String text) {
         try {
             return Optional.of(InetAddress.ofLiteral(

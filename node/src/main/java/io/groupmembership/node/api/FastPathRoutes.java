@@ -40,7 +40,7 @@ import java.util.function.UnaryOperator;
  */
 @ApplicationScoped
 class FastPathRoutes {
-    /** Also before the page and the streams, whose paths would be compared first. */
+    /** This route order also precedes the page and the streams, which saves comparing their paths. */
     private static final int BEFORE_RESOURCES = 800;
 
     private static final String MEMBERS = MembersResource.GROUP + "/members";
@@ -92,7 +92,7 @@ class FastPathRoutes {
     }
 
     void install(@Observes Router router) {
-        // otherwise the first answer looks for it, perhaps on a thread whose class loader does not have it
+        // loads it now, because the first response may be built on a thread whose class loader can't find it
         var _ = RuntimeDelegate.getInstance();
         router.route().order(BEFORE_RESOURCES).handler(this::serve);
     }

@@ -30,11 +30,14 @@ import java.util.regex.Pattern;
  */
 @ApplicationScoped
 public class RequestGate {
-    /** Evidence, changes of a member and releases of shards: no flood of other bodies may keep them out. */
+    /**
+     * The paths of evidence, member changes and shard releases. They have their own quota, so that a flood of other
+     * bodies can't block a handover.
+     */
     private static final Pattern HANDOVER =
             Pattern.compile("/v1/namespaces/[^/]+/groups/[^/]+/(evidence[^/]*|members/[^/]+(/shards)?)");
 
-    /** Before all routes of the framework that serve anything. */
+    /** This route order precedes all routes of the framework that serve anything. */
     private static final int FIRST = -1_000;
 
     private static final int LAST = Integer.MAX_VALUE;
@@ -96,7 +99,7 @@ public class RequestGate {
                 : memory.bodies();
     }
 
-    /** The problem of an ambiguous request. */
+    /** Returns a problem if the request has several Host headers, or a path that could be read in two ways. */
     public static Optional<ProblemException> ambiguity(HttpServerRequest request) {
         return request.headers().getAll(HttpHeaders.HOST).size() > 1
                 ? Optional.of(Problems.ofStatus(400))
@@ -115,7 +118,7 @@ public class RequestGate {
                         () -> ProblemResponses.send(http, Problems.ofStatus(404)));
     }
 
-    /** Served even before the cluster is formed, to help find out why it is not. */
+    /** The Raft state is served even before the cluster is formed, to help find out why it is not. */
     private static boolean isRaftState(RoutingContext http) {
         return http.request().path().equals("/v1/raft");
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 @ApplicationScoped
 public class PageRoutes {
-    /** Before the resources, but after {@code RequestGate}. */
+    /** This route order precedes the resources, but follows {@code RequestGate}. */
     private static final int BEFORE_RESOURCES = 900;
 
     /**

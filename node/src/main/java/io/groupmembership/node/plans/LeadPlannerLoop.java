@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Follows the priorities of members. A group without any has no planner. */
+/** Moves the lead of groups according to their members' priorities. A group without priorities has no planner. */
 public final class LeadPlannerLoop extends PlannerLoop<LeadPlanner> {
     private final SuccessionRunner successors;
 
@@ -55,7 +55,7 @@ public final class LeadPlannerLoop extends PlannerLoop<LeadPlanner> {
         }
     }
 
-    /** All, because a search for priorities would hold up the log. */
+    /** Returns all groups, because searching them for priorities would block the log. */
     @Override
     List<GroupKey> groupsIn(MembershipState state) {
         return state.groups().stream().map(GroupView.Summary::group).toList();

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a planner for each group that needs one, while this node leads. It has its own thread, because a large plan must
- * not delay the leases of the nodes. A group has one proposal under way at a time.
+ * Runs a planner for each group that needs one, while this node is the Raft leader. It has its own thread, because a
+ * large plan must not delay the leases of the nodes. A group has one proposal in flight at a time.
  */
 public abstract sealed class PlannerLoop<P> implements StateListener, AutoCloseable
         permits ShardPlannerLoop, LeadPlannerLoop {
@@ -34,7 +34,7 @@ public abstract sealed class PlannerLoop<P> implements StateListener, AutoClosea
 
     final RaftNode raft;
 
-    /** Only the thread changes it. */
+    /** The planner of each group. Only the loop's thread changes the map. */
     final Map<GroupKey, P> planners = new ConcurrentHashMap<>();
 
     private final Set<GroupKey> changed = ConcurrentHashMap.newKeySet();
@@ -54,12 +54,12 @@ public abstract sealed class PlannerLoop<P> implements StateListener, AutoClosea
         thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
-    /** Those that may need a planner when a term begins. */
+    /** Returns the groups that may need a planner when a Raft term begins. */
     abstract List<GroupKey> groupsIn(MembershipState state);
 
     abstract boolean isDue(P planner);
 
-    /** Adds or removes the group's planner. Returns its proposal, if it has made one. */
+    /** Runs the group's planner, creating or removing it as needed. Returns its proposal, if it has made one. */
     abstract Optional<CompletableFuture<Result>> plan(GroupKey group, long leadingTerm);
 
     public final void start() {
@@ -105,7 +105,7 @@ public abstract sealed class PlannerLoop<P> implements StateListener, AutoClosea
                     term = NO_TERM;
                     LOG.warn("the {} failed", thread.getName(), e);
                 }
-                // so that a flood of joins can't make it take a whole core
+                // sleeps as long as it has worked, so that a flood of joins can't make it take a whole core
                 TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begunNanos);
             }
         } catch (InterruptedException e) {

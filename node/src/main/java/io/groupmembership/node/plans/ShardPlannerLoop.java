@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Moves shards. */
+/** Assigns and rebalances the shards of each group, by proposing the moves of its {@link ShardPlanner}. */
 public final class ShardPlannerLoop extends PlannerLoop<ShardPlanner> {
     public ShardPlannerLoop(RaftNode raft, AvailabilityTracker tracker) {
         super(raft, tracker, "shard-planner");

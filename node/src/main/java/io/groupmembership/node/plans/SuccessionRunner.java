@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Runs {@link FailoverCoordinator} on a thread of its own. If too much waits, it drops tasks: monitors repeat their reports. */
+/**
+ * Runs {@link FailoverCoordinator}, which keeps a group's lead from passing to an unavailable member, on its own
+ * thread. If its queue is full, it drops tasks, because monitors send their reports again.
+ */
 @Singleton
 public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable {
 
@@ -52,7 +55,7 @@ public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable 
                 state -> FailoverCoordinator.needsHandoverCheck(state, group, incarnation);
         CompletableFuture<Boolean> leads = replica.tryRead(mustWait)
                 .map(CompletableFuture::completedFuture)
-                // not on this class's thread: the goodbyes of a roll-out would fill its queue
+                // not on this class's thread: the leaves of a rollout would fill its queue
                 .orElseGet(() -> CompletableFuture.supplyAsync(() -> read(mustWait), Thread::startVirtualThread));
         CompletableFuture<Void> ready = new CompletableFuture<>();
         Runnable done = () -> ready.complete(null);

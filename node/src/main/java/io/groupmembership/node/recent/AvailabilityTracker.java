@@ -20,26 +20,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What this node knows about members that may be unable to work: the {@link UnavailableMembers}, and its own probes.
+ * Tracks the members that may be unable to work, from the {@link UnavailableMembers} and this node's own probes.
  *
  * <p>Thread-safe; times are those of {@link System#nanoTime}.
  */
 @Singleton
 public class AvailabilityTracker {
 
-    /** Ends a probe that the detector has dropped. It allows for an idle agent that connects first. */
+    /** The timeout for a probe that the detector has dropped. It leaves time for an idle agent to connect first. */
     private static final long PROBE_TIMEOUT_MILLIS = 4_500;
 
     private final UnavailableMembers reported = new UnavailableMembers();
     private final Map<Long, CompletableFuture<Availability>> probes = new ConcurrentHashMap<>();
     private volatile Consumer<MonitoredMember> prober = _ -> {};
 
-    /** @param newProber its results must come to {@link #onProbeResult} */
+    /** Sets what sends the probes. Their results must be passed to {@link #onProbeResult}. */
     public void setProber(Consumer<MonitoredMember> newProber) {
         prober = newProber;
     }
 
-    /** What the member answers this node now. Callers share a probe that is under way. */
+    /** Probes the member from this node. Concurrent callers share the probe in flight. */
     public CompletableFuture<Availability> probe(GroupKey group, Member member) {
         CompletableFuture<Availability> answer = new CompletableFuture<>();
         CompletableFuture<Availability> earlier = probes.putIfAbsent(member.incarnation(), answer);
@@ -52,7 +52,7 @@ public class AvailabilityTracker {
         return answer;
     }
 
-    /** @param answers runs each answer on the thread that has asked */
+    /** Returns a prober whose callbacks run on the given executor, which should be the caller's own thread. */
     public AvailabilityProber prober(Executor answers) {
         return new AvailabilityProber() {
             @Override
@@ -69,7 +69,7 @@ public class AvailabilityTracker {
         };
     }
 
-    /** Records a member's answer, or that it has none. */
+    /** Records a member's answer to a probe, or its silence. */
     public void onProbeResult(long incarnation, Availability availability) {
         if (availability.isDisconnected()) {
             synchronized (this) {
@@ -79,7 +79,7 @@ public class AvailabilityTracker {
         Optional.ofNullable(probes.remove(incarnation)).ifPresent(answer -> answer.complete(availability));
     }
 
-    /** Records a monitor's questions. */
+    /** Records the members that a monitor has reported. */
     public synchronized void onMonitorReport(
             PeerMessage.ProbeRequests questions, MembershipState state, long nowNanos) {
         reported.onProbeRequests(questions, state, nowNanos);
@@ -92,7 +92,7 @@ public class AvailabilityTracker {
                 .toList();
     }
 
-    /** Also those that are disconnected, as far as they have work or may get some next. */
+    /** Returns the silent members, and also the disconnected ones that have work or may get some next. */
     public synchronized List<Report> reportedMembers(MembershipState state, long nowNanos) {
         return reported.all(state, nowNanos);
     }

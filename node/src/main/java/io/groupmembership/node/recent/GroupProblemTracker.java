@@ -20,7 +20,10 @@ public class GroupProblemTracker {
     /** However many clients ask, all groups are scanned at most this often. */
     private static final long MIN_SCAN_INTERVAL_NANOS = 500_000_000;
 
-    /** A problem with the lead goes on if its reason changes, so that leaders that fail in turn are one outage. */
+    /**
+     * Identifies a problem across scans. For the lead it ignores the reason, so that leaders that fail in turn count as
+     * one outage.
+     */
     private record Key(String namespace, String group, String severity, String kind) {
         static Key of(GroupProblem one) {
             return new Key(
@@ -42,7 +45,10 @@ public class GroupProblemTracker {
         this.tracker = tracker;
     }
 
-    /** Critical ones first, and then the oldest. Reads group by group, so that entries are applied in between. */
+    /**
+     * Returns all problems: critical ones first, and then the oldest. It reads group by group, so that log entries can
+     * be applied in between.
+     */
     public synchronized List<GroupProblem> all() {
         if (System.nanoTime() - scannedNanos >= MIN_SCAN_INTERVAL_NANOS) {
             Map<Long, Report> reports = replica.read(this::reports);

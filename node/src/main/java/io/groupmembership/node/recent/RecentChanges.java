@@ -86,7 +86,6 @@ public class RecentChanges implements StateListener {
         replica.addListener(this);
     }
 
-    /** Newest first. */
     public List<Change> newestFirst() {
         synchronized (changes) {
             return new ArrayList<>(changes).reversed();

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks that a private key is private. */
+/** Checks that other users can't read the file of the node's private key. */
 final class KeyFilePermissions {
     private static final Logger LOG = LoggerFactory.getLogger(KeyFilePermissions.class);
 

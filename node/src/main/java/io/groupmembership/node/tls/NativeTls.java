@@ -20,16 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * BoringSSL for agents without a certificate, such as all sidecars. It is faster than the JDK's TLS, most of all on a
- * node that has just started. It can't verify clients with Ed25519 or P-521 keys, so it asks for no certificate, and the
- * JDK serves all other clients. The JDK serves everybody if the node's own key is neither RSA nor EC.
+ * Uses BoringSSL for agents without a certificate, such as all sidecars. It is faster than the JDK's TLS, most of all
+ * on a node that has just started. It can't verify clients with Ed25519 or P-521 keys, so it asks for no certificate,
+ * and the JDK serves all other clients. The JDK serves everybody if the node's own key is neither RSA nor EC.
  */
 public final class NativeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NativeTls.class);
 
     private final X509KeyManager keys;
 
-    /** Changes with the node's certificate. */
+    /** The alias of the current key. It changes when the node's certificate does. */
     private Optional<String> alias = Optional.empty();
 
     private Optional<SslContext> context = Optional.empty();
@@ -39,7 +39,7 @@ public final class NativeTls {
         reload();
     }
 
-    /** Empty on a platform without the library, or if it can't be loaded from the temporary directory. */
+    /** Returns empty on a platform without the library, or if it can't be loaded from the temporary directory. */
     public static Optional<NativeTls> ifAvailable(ReloadingTls tls) {
         if (!OpenSsl.isAvailable()) {
             LOG.info(

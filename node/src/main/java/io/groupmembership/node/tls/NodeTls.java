@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param reloading empty if the node uses plain text
  */
 public record NodeTls(Optional<ReloadingTls> reloading) {
-    /** Without TLS. */
+    /** The configuration of a node without TLS. */
     public static final NodeTls PLAIN = new NodeTls(Optional.empty());
 
     /** The groups that the admin port serves. */
@@ -70,12 +70,12 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
         reloading.ifPresent(ReloadingTls::expiry);
     }
 
-    /** The clients' port: a certificate identifies the caller; without one the caller is anonymous. */
+    /** Configures the client port, where a certificate is optional and identifies the caller. */
     public void applyForClients(HttpServerOptions options) {
         apply(options, ClientAuth.REQUEST, Set.of());
     }
 
-    /** The admin port. */
+    /** Configures the admin port, which requires the certificate of a node or an administrator. */
     public void applyForAdministrators(HttpServerOptions options) {
         apply(options, ClientAuth.REQUIRED, ADMIN_CALLERS);
     }
@@ -90,12 +90,12 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
                 .setClientAuth(clientAuth));
     }
 
-    /** The clients' port of a node that waits to be formed. */
+    /** Configures the client port of a node that does not belong to a cluster yet. */
     public Optional<HttpsConfigurator> bootstrapClientPort() {
         return reloading.map(tls -> new Configurator(tls.sslContext(), false));
     }
 
-    /** The admin port of a node that waits to be formed. */
+    /** Configures the admin port of a node that does not belong to a cluster yet. */
     public Optional<HttpsConfigurator> bootstrapAdminPort() {
         return reloading.map(tls -> new Configurator(tls.sslContext(ADMIN_CALLERS), true));
     }

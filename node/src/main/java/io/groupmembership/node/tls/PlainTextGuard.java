@@ -6,7 +6,9 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Whether a node may listen without TLS: always on loopback, elsewhere only if {@code gm.insecure} allows it. */
+/**
+ * Decides whether a node may listen without TLS: always on loopback, elsewhere only if {@code gm.insecure} allows it.
+ */
 public final class PlainTextGuard {
     enum Decision {
         ALLOW,

@@ -14,7 +14,7 @@ import java.util.Optional;
  * an empty group, whose view number never falls.
  */
 sealed interface CatchUpDecision {
-    /** The watcher's position after this. */
+    /** The watcher's position once it has received this. */
     long head();
 
     /** @param changes in order, none if the watcher is up to date */

@@ -28,13 +28,13 @@ import org.jboss.logging.Logger;
  */
 @ApplicationScoped
 class CatchUpFetcher {
-    /** How many frames one answer has: about as many as a client reads at once. The rest is fetched afterwards. */
+    /** The most frames in one result: about as many as a client reads at once. The rest is fetched afterwards. */
     static final int MAX_FRAMES = 256;
 
-    /** An answer also ends with the change that reaches this weight. */
+    /** A result also ends with the change that brings it to this size. */
     private static final long ANSWER_BYTES = 256 * 1024;
 
-    /** The frames that event loops have not handled yet. A larger answer goes alone. */
+    /** The limit on frames that the event loops have not handled yet. A larger result is delivered on its own. */
     private static final int MAX_IN_FLIGHT_BYTES = 1024 * 1024;
 
     private static final Logger LOG = Logger.getLogger(CatchUpFetcher.class);
@@ -43,7 +43,7 @@ class CatchUpFetcher {
 
     private record Request(Cursor cursor, Receiver receiver) {}
 
-    /** A watcher, which gets one answer on its event loop. */
+    /** A watcher, and the event loop on which it gets its result. */
     record Receiver(Context loop, ViewWatcher watcher) {
         private void accept(CatchUpResult answer) {
             loop.runOnContext(_ -> watcher.onCatchUp(answer));
@@ -98,7 +98,10 @@ class CatchUpFetcher {
         }
     }
 
-    /** Waits if the event loops are behind. They never wait for a client, so this is brief. */
+    /**
+     * Passes frames to the watchers. It blocks if the event loops are behind, but only briefly: they never wait for a
+     * client.
+     */
     private void deliver(CatchUpResult.Frames answer, List<Receiver> receivers) throws InterruptedException {
         int bytes = Math.min(
                 MAX_IN_FLIGHT_BYTES,
@@ -128,7 +131,7 @@ class CatchUpFetcher {
                 .toList();
     }
 
-    /** How many of the changes one answer has. A log entry is never split. */
+    /** Returns how many of the changes fit into one result. A log entry is never split. */
     private static int end(List<ViewChange> changes) {
         int end = 0;
         long bytes = 0;

@@ -25,7 +25,10 @@ final class EventLoopWatchers {
     private static final int FEED_CAPACITY = 512;
     private static final long FEED_BYTES = 1024 * 1024;
 
-    /** Netty looks at the clock only after 64 tasks, and reads no request before that. */
+    /**
+     * How many watchers one task serves. It is small, because Netty checks the clock only after 64 tasks, and reads no
+     * request before that.
+     */
     private static final int SLICE = 8;
 
     private final Context context;
@@ -37,7 +40,10 @@ final class EventLoopWatchers {
     private final LossyQueue<EncodedEntry> feed = new LossyQueue<>(FEED_CAPACITY, FEED_BYTES);
     private final AtomicBoolean woken = new AtomicBoolean();
 
-    /** What a slice has written. Without these, each watcher whose socket takes it at once would make a new copy. */
+    /**
+     * Keeps the bodies of the current slice alive. Otherwise each watcher whose socket takes a body at once would free
+     * it, and the next would make a new copy.
+     */
     private final List<EncodedBody> held = new ArrayList<>();
 
     private boolean isDelivering;
@@ -106,7 +112,9 @@ final class EventLoopWatchers {
         }
     }
 
-    /** Other work of the loop comes between two slices, and later changes gather for the next delivery. */
+    /**
+     * Serves a few watchers, and then yields to the loop's other work. Later changes accumulate for the next delivery.
+     */
     private void deliverSlice(Queue<Runnable> offers) {
         context.runOnContext(_ -> {
             held.forEach(EncodedBody::release);

@@ -7,7 +7,10 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 
-/** The response of one watcher of keys or of a member. Any thread may call it; the work happens on the request's event loop. */
+/**
+ * The HTTP response of a stream of keys or of a member's state. Any thread may call it; the work happens on the
+ * request's event loop.
+ */
 final class EventStreamResponse {
     private final RoutingContext http;
     private final Context context;

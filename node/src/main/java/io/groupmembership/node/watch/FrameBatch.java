@@ -7,15 +7,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Frames of one stream that wait together. A watcher gets them in as few writes as possible. Not thread-safe. */
+/**
+ * Merges the pending frames of one watch target, so that a watcher gets them in as few writes as possible. Not
+ * thread-safe.
+ */
 final class FrameBatch {
-    /** About what a socket takes at once. A slow watcher holds no more than this, unless a single frame is larger. */
+    /**
+     * The size of a merged frame: about what a socket takes at once. A slow watcher holds no more than this, unless a
+     * single frame is larger.
+     */
     private static final int WRITE_BYTES = 64 * 1024;
 
     private final WatchTarget target;
     private final List<EventFrame> frames;
 
-    /** By the position that they follow. Most watchers have the same one. */
+    /** Caches merged frames by the position that they follow, because most watchers are at the same position. */
     private final Map<Long, Optional<EventFrame>> joined = new HashMap<>();
 
     /** @param frames in order */
@@ -24,12 +30,12 @@ final class FrameBatch {
         this.frames = frames;
     }
 
-    /** The position after the last one. */
+    /** Returns the position after the last frame. */
     long newest() {
         return frames.isEmpty() ? ResumePositions.NONE : frames.getLast().number();
     }
 
-    /** The next write for a watcher; empty if it has everything, or lacks something before these. */
+    /** Returns the next write for a watcher, or empty if it is up to date or is missing events before this batch. */
     Optional<EventFrame> after(long position) {
         return joined.computeIfAbsent(position, this::join);
     }

@@ -13,12 +13,18 @@ import java.util.Optional;
 
 /** Encodes the server-sent events of keys. */
 final class KeyEventEncoder {
-    /** A longer list of events is rarely sent twice, and its identity would take as much memory as its bytes. */
+    /**
+     * Only lists of up to this many events are shared. A longer one is rarely sent twice, and its identity would take
+     * as much memory as its bytes.
+     */
     private static final int IDENTIFIED_EVENTS = 4;
 
     private KeyEventEncoder() {}
 
-    /** Equal only if the events have equal bytes. It holds no value, which may outlive its key. */
+    /**
+     * Returns a key for sharing the encoded events: equal keys mean equal bytes. It refers to no values, which it could
+     * keep in memory after their deletion.
+     */
     static Object identity(List<Event> events) {
         record Change(String key, Optional<Long> version, Optional<KeyPosition> position) {}
         return events.size() > IDENTIFIED_EVENTS
@@ -54,7 +60,10 @@ final class KeyEventEncoder {
         return bytes;
     }
 
-    /** Has a new id, so that the watcher of a quiet key can resume although other keys fill the history. */
+    /**
+     * Encodes a keep-alive with a new id, so that the watcher of a quiet key can resume even if other keys fill the
+     * history.
+     */
     static Buffer keepAlive(KeyWatchCursor cursor) {
         return Buffer.buffer(": keepalive\nid: " + cursor.position().id() + "\n\n");
     }

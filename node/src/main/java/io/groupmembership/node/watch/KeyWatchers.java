@@ -35,7 +35,7 @@ import org.jboss.logging.Logger;
  * when its socket has taken the previous ones. Large events are in {@link SharedBuffers}. If there is no room for one,
  * only its watchers wait.
  *
- * <p>Each watcher has at most one write under way, so their number bounds the thread's queue.
+ * <p>Each watcher has at most one write in flight, so their number bounds the thread's queue.
  */
 @ApplicationScoped
 class KeyWatchers implements StateListener {
@@ -56,13 +56,13 @@ class KeyWatchers implements StateListener {
     private final Map<EventStreamResponse, KeyWatcher> watchers = new HashMap<>();
     private final KeyWatcherIndex<KeyWatcher> index = new KeyWatcherIndex<>();
 
-    /** Those that are behind and can take more, in the order of their turns. */
+    /** The watchers that are behind and can take more events, in the order in which they are served. */
     private final SequencedSet<KeyWatcher> ready = new LinkedHashSet<>();
 
-    /** Those that were ready, and found no room for their events. They try again at each tick. */
+    /** The watchers for whose events there was no memory. They retry at each tick. */
     private final SequencedSet<KeyWatcher> starved = new LinkedHashSet<>();
 
-    /** Up to here, every change has marked its watchers as behind. */
+    /** Every change up to this position has marked its watchers as behind. */
     private KeyPosition announced = KeyPosition.NONE;
 
     private static final class KeyWatcher {
@@ -108,7 +108,7 @@ class KeyWatchers implements StateListener {
 
     // ---- from any thread
 
-    /** The stream must be counted in {@link WatchStats}. Nothing is sent before {@link #begin}. */
+    /** Registers a stream. The stream must be counted in {@link WatchStats}. Nothing is sent before {@link #begin}. */
     void add(EventStreamResponse stream, KeyWatchCursor cursor, boolean stale) {
         run(() -> {
             KeyWatcher watcher = new KeyWatcher(stream, stale, cursor);

@@ -19,13 +19,13 @@ final class LossyQueue<T> {
     private final AtomicLong queuedBytes = new AtomicLong();
     private volatile boolean hasLoss;
 
-    /** It is full once it has this many items, or this many bytes. */
+    /** Creates a queue that is full once it has this many items, or this many bytes. */
     LossyQueue(int capacity, long fullBytes) {
         this.queue = new ArrayBlockingQueue<>(capacity);
         this.fullBytes = fullBytes;
     }
 
-    /** Called by the sender alone. */
+    /** Adds an item, or drops it if the queue is full. Only the sender may call this. */
     void offer(T item, long bytes) {
         if (hasLoss) {
             return;

@@ -5,25 +5,25 @@ import java.time.Duration;
 /**
  * Decides whether this node is in contact with a majority of the nodes.
  *
- * <p>The rule. An applied entry proves contact, because a majority has committed it, and so does a read barrier. The
- * leader's ticks are entries, so a healthy node needs nothing else. After half of the limit without proof, the node
- * asks for a barrier: ticks also stop while the leader takes a snapshot. After the whole limit, contact is lost until
- * the next proof. The leader that Raft reports proves nothing: a follower may hear it and still apply nothing.
+ * <p>An applied entry proves contact, because a majority has committed it, and so does a read barrier. The leader's
+ * ticks are entries, so a healthy node needs nothing else. After half of the timeout without proof, the node requests a
+ * barrier: ticks also stop while the leader takes a snapshot. After the whole timeout, contact is lost until the next
+ * proof. The leader that Raft reports proves nothing: a follower may hear it and still apply nothing.
  *
  * <p>A majority that answers and has no leader proves contact too. The election is slow then, and clients would gain
  * nothing at another node.
  *
- * <p>Time is counted in checks, so a process that was paused has the rest of the limit to catch up. Thread-safe.
+ * <p>Time is counted in checks, so a process that was paused has the rest of the timeout to catch up. Thread-safe.
  */
 final class MajorityContact {
     static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Enough for two rounds of an election, which take up to two timeouts each, and for the first entry. */
+    /** The timeout in election timeouts: enough for two election rounds of up to two each, and for the first entry. */
     private static final int ELECTION_TIMEOUTS = 6;
 
-    /** How much of a snapshot's time does not count. It is limited, because the disk may hang. */
+    /** How long writing a snapshot suspends the timeout. This is limited, because the disk may hang. */
     private static final Duration SNAPSHOT_ALLOWANCE = Duration.ofSeconds(10);
 
     /** What to do after a check. */
@@ -57,7 +57,7 @@ final class MajorityContact {
         checksWithoutProof = 0;
     }
 
-    /** This keeps the contact, but does not restore it: a new stream could not begin yet. */
+    /** Keeps the contact alive, but does not restore a lost one, because a new stream could not start yet. */
     synchronized void onMajorityElecting() {
         if (!isLost()) {
             checksWithoutProof = 0;

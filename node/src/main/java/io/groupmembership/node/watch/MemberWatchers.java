@@ -30,19 +30,23 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends agents the state of their members, on one thread. A change visits only the streams of the members that it
- * concerns. Each event is the whole state, so nothing is queued or resumed, and its repetition keeps the stream alive.
- * A member has one stream with at most one write under way, so the unsent bytes are bounded by the number of shards.
+ * Streams to each agent the state of its own member, on one thread. A change visits only the streams of the members
+ * that it affects. Each event has the whole state, so nothing is queued or resumed, and resending it periodically keeps
+ * the stream alive. A member has one stream with at most one write in flight, so the unsent bytes are bounded by the
+ * number of shards.
  */
 @ApplicationScoped
 class MemberWatchers implements StateListener {
-    /** The repetitions are spread over so many ticks, so that a handover waits for few of them. */
+    /** The periodic resends are spread over this many ticks, so that a handover waits behind only a few of them. */
     private static final int TICKS = 50;
 
-    /** For each so many bytes of a state, a comment replaces one repetition: a list of shards can have megabytes. */
+    /**
+     * Large states are resent less often, because a list of shards can have megabytes. For each multiple of this size,
+     * a keep-alive comment replaces one resend.
+     */
     private static final int BYTES_PER_SKIPPED_RESEND = 4 * 1024;
 
-    /** Only a repetition shows a new format level. */
+    /** Skipping is limited, because an agent learns of a new format level only from a resend. */
     private static final int MAX_SKIPPED_RESENDS = 11;
 
     private static final Logger LOG = Logger.getLogger(MemberWatchers.class);
@@ -53,7 +57,7 @@ class MemberWatchers implements StateListener {
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("gm-member-watch").factory(), new ThreadPoolExecutor.DiscardPolicy());
 
-    /** By incarnation. Only the thread changes it. */
+    /** The watchers by incarnation. Only this class's thread changes the map. */
     private final Map<Long, MemberWatcher> watchers = new ConcurrentHashMap<>();
 
     private int tick;
@@ -108,9 +112,10 @@ class MemberWatchers implements StateListener {
     }
 
     /**
-     * Call this after a barrier.
+     * Starts a stream, which replaces the member's earlier one. Call this after a read barrier.
      *
-     * @param acquirePermit runs only for a present member, and may throw a problem. Any other caller gets a single event
+     * @param acquirePermit runs only for a present member, and may throw a problem. Any other caller gets a single
+     *     event
      */
     void begin(MemberWatcher watcher, Runnable acquirePermit) {
         run(watcher, _ -> {

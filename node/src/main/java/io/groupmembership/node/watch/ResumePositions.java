@@ -4,7 +4,7 @@ import io.groupmembership.membership.kv.KeyPosition;
 import io.groupmembership.node.http.problem.Problems;
 import java.util.Optional;
 
-/** Parses the parameters of a stream. */
+/** Parses the header Last-Event-ID into the position from which a stream resumes. */
 final class ResumePositions {
     static final String LAST_EVENT_ID = "Last-Event-ID";
 

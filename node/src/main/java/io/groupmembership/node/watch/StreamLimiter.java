@@ -17,7 +17,7 @@ final class StreamLimiter {
     private final SequencedSet<Permit> watchers = new LinkedHashSet<>();
     private int streams;
 
-    /** What one stream needs. */
+    /** One stream's share of the limits. */
     static final class Permit {
         private final long bytes;
         private final Runnable disconnect;
@@ -37,7 +37,9 @@ final class StreamLimiter {
         this.stats = stats;
     }
 
-    /** Throws a problem if there is no room. Does nothing if the client has left already. */
+    /**
+     * Admits a stream, or throws a problem if there is no room. Does nothing if the client has already disconnected.
+     */
     synchronized void acquire(Permit permit, boolean isAgent) {
         if (permit.released) {
             return;

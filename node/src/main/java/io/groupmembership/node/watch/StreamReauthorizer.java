@@ -27,7 +27,10 @@ class StreamReauthorizer {
         schedule(http, end, () -> DEFAULT_INTERVAL_MILLIS);
     }
 
-    /** Such a stream shows only the caller's own member, and ends with it. */
+    /**
+     * Schedules the checks of an agent's stream. They may be rarer, because the stream shows only the caller's own
+     * member, and ends with it.
+     */
     void scheduleForAgent(RoutingContext http, Runnable end) {
         schedule(http, end, () -> intervalMillisFor(agents.count()));
     }
@@ -46,7 +49,7 @@ class StreamReauthorizer {
         }
     }
 
-    /** Confined to the stream's event loop. */
+    /** The recurring check of one stream. It is used only on the stream's event loop. */
     private final class Timer {
         private final RoutingContext http;
         private final Runnable end;

@@ -34,7 +34,10 @@ class ViewFanOut implements StateListener {
     private static final int FEED_CAPACITY = 1_024;
     private static final long FEED_BYTES = 1024 * 1024;
 
-    /** Each selection has its own events. Those of one entry that exceed this are left to the catch-ups. */
+    /**
+     * The limit on the events encoded for one log entry, which grow with the number of selections. Watchers fetch
+     * whatever exceeds it by a catch-up.
+     */
     private static final long ENTRY_BYTES = 2 * 1024 * 1024;
 
     private final Replica replica;
@@ -169,7 +172,7 @@ class ViewFanOut implements StateListener {
         }
     }
 
-    /** How to encode the changes for each thing that is watched. */
+    /** Returns a lazy encoder of the changes for each target that has watchers. */
     private Map<WatchTarget, Supplier<EventFrame>> wanted(List<ViewChange> changes, MonitorNames monitors) {
         Map<WatchTarget, Supplier<EventFrame>> wanted = new HashMap<>();
         changes.stream().collect(Collectors.groupingBy(ViewChange::group)).forEach((key, own) -> {

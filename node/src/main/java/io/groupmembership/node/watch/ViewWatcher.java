@@ -12,7 +12,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 
 /**
- * One stream. Used only on its event loop.
+ * One client's stream of view changes. It is used only on its event loop, and is in one of these states:
  *
  * <ul>
  *   <li><b>live</b>: it has everything up to its position, and new changes are written as they arrive.
@@ -23,7 +23,7 @@ import java.util.Optional;
  * </ul>
  *
  * <p>Invariant: the client has every event up to the position, each once, in order. The number of a change that was
- * offered but not written is never forgotten ({@code newest}, {@code again}), so the watcher catches up with it.
+ * offered but not written is never forgotten ({@code newest}, {@code needsResync}), so the watcher catches up with it.
  */
 final class ViewWatcher {
     private static final Buffer GREETING = Buffer.buffer("retry: 1000\n\n");
@@ -230,8 +230,8 @@ final class ViewWatcher {
     }
 
     /**
-     * For a client that should use another node. If it kept the connection, a load balancer could not send it elsewhere,
-     * and the idle connection would take the place of another client.
+     * Closes the connection of a client that should use another node. If it kept the connection, a load balancer could
+     * not send it elsewhere, and the idle connection would take the place of another client.
      */
     static void closeConnectionAfterResponse(RoutingContext http) {
         if (!http.response().headWritten()) {

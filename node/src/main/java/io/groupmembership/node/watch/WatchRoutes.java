@@ -36,12 +36,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The streams: {@code GET /v1/watch}, the state or the shards of a member, and {@code GET} of a group, a key or a list of keys with {@code watch=true}. A
- * stream is an endless answer; between events it costs its connection and one small object.
+ * Serves the streams: {@code GET /v1/watch}, the state or the shards of a member, and {@code GET} of a group, a key or
+ * a list of keys with {@code watch=true}. A stream is an endless answer; between events it costs its connection and one
+ * small object.
  */
 @ApplicationScoped
 public class WatchRoutes {
-    /** Before the resources, but after {@code RequestGate}. */
+    /** This route order precedes the resources, but follows {@code RequestGate}. */
     private static final int BEFORE_RESOURCES = 900;
 
     private final Replica replica;
@@ -147,7 +148,7 @@ public class WatchRoutes {
         }
     }
 
-    /** Names this cluster in the response. False if the client's last event was from another one. */
+    /** Puts this cluster's id into the response. Returns false if the client's last event came from another cluster. */
     private boolean exchangeClusterId(RoutingContext http) {
         http.response().putHeader(ClusterHeader.NAME, clusterId);
         return RequestHeaders.single(http.request(), ClusterHeader.NAME)
@@ -196,7 +197,10 @@ public class WatchRoutes {
         watchMember(http, group, http.pathParam("memberId"), Optional.empty());
     }
 
-    /** Only the member's agent knows its instance, so the right to watch the group is enough to end its other stream. */
+    /**
+     * Starts an agent's stream, which ends its earlier one. The right to watch the group is enough for that, because
+     * only the agent knows its instance.
+     */
     private void watchMember(RoutingContext http, GroupKey group, String memberId, Optional<UUID> instance) {
         Context context = Optional.ofNullable(Vertx.currentContext()).orElseThrow();
         MemberWatchers.MemberWatcher watcher = new MemberWatchers.MemberWatcher(
@@ -232,7 +236,9 @@ public class WatchRoutes {
         stats.onStreamOpened();
     }
 
-    /** The place is not taken yet. Throws a problem if the stream needs a majority that this node has lost. */
+    /**
+     * Creates a permit without acquiring it. Throws a problem if the stream needs a majority that this node has lost.
+     */
     private StreamLimiter.Permit newPermit(RoutingContext http, boolean stale) {
         if (!stale && majority.isCutOff()) {
             // the barrier would fail too, but only after the request timeout

@@ -17,7 +17,7 @@ public class WatchStats {
         return watchers.get();
     }
 
-    /** Streams that were refused, or ended for an agent, because all places were taken. */
+    /** Counts the streams that were refused, or ended in favour of an agent, because the node was at its limit. */
     public long refused() {
         return refused.sum();
     }

@@ -26,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the API server, without blocking. At most {@value #MAX_IN_FLIGHT} calls are in progress, each for
- * {@value #TIMEOUT_MILLIS} ms at most; further calls fail at once. A call that times out makes the next one
- * open a new connection.
+ * Calls the Kubernetes API server without blocking. At most {@value #MAX_IN_FLIGHT} calls are in flight, and further
+ * calls fail at once. A call times out after {@value #TIMEOUT_MILLIS} ms, and the next one then opens a new connection.
  */
 final class ApiServerClient {
     static final int MAX_IN_FLIGHT = 64;
@@ -39,7 +38,7 @@ final class ApiServerClient {
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
-     * A status and JSON; or status 0, and the reason why there is no answer.
+     * The result of a call. If there was no response, the status is 0 and {@code problem} says why.
      *
      * @param date when the server answered, by its own clock
      */
@@ -115,7 +114,7 @@ final class ApiServerClient {
         return reachability.isUnreachable();
     }
 
-    /** Whether only the last quarter of the places is free. */
+    /** Whether at least three quarters of the permitted calls are in flight. */
     boolean isBusy() {
         return permits.availablePermits() <= MAX_IN_FLIGHT / 4;
     }
@@ -147,7 +146,7 @@ final class ApiServerClient {
             body.ifPresent(json -> request.header("Content-Type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofString(json.toString())));
             call = now.client.sendAsync(request.build(), head -> {
-                // before the body, because one that is too large is no outage
+                // recorded before the body is read, because an oversized body does not mean an outage
                 reachability.onResponse(head.statusCode());
                 return BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES)
                         .apply(head);
@@ -174,8 +173,9 @@ final class ApiServerClient {
     }
 
     /**
-     * The JDK's client sends all calls over one HTTP/2 connection, and never checks it. If it dies without a reset, the
-     * client keeps it until TCP gives up, after a quarter of an hour. The old client closes after its last call.
+     * Replaces a client whose call has timed out. The JDK's client sends all calls over one HTTP/2 connection, and
+     * never checks it. If it dies without a reset, the client keeps it until TCP gives up, after a quarter of an hour.
+     * The old client closes after its last call.
      */
     private synchronized void replace(HttpClient silent) {
         if (silent.equals(connection.client)) {

@@ -29,7 +29,10 @@ public final class KubernetesAuthority implements AccessAuthority {
     private static final Duration REFUSED_TTL = Duration.ofSeconds(3);
     private static final Duration UNKNOWN_TTL = Duration.ofSeconds(1);
 
-    /** How long a request waits for a server that was unreachable: one that is back can answer, and agents still wait. */
+    /**
+     * The timeout during an outage. It is long enough for a server that is back, and short enough that agents don't
+     * give up.
+     */
     private static final long OUTAGE_TIMEOUT_MILLIS = 250;
 
     private static final int MAX_ANSWERS = 4_096;
@@ -46,7 +49,7 @@ public final class KubernetesAuthority implements AccessAuthority {
     private final ExpiringCache<PodIdentity, Optional<Set<InetAddress>>> addresses;
     private final Optional<String> allowedNamespaces;
 
-    /** Empty if it is unknown. */
+    /** The namespace that the nodes run in, or empty if it is unknown. */
     private final String ownNamespace;
 
     /**
@@ -93,7 +96,7 @@ public final class KubernetesAuthority implements AccessAuthority {
     @Override
     public void refresh() {
         server.refresh();
-        // notices an outage before a handover has to wait for that, and its end even if nobody calls
+        // detects an outage before a handover runs into it, and detects its end even if there are no requests
         var _ = server.get("/version");
     }
 
@@ -107,7 +110,7 @@ public final class KubernetesAuthority implements AccessAuthority {
         return server.isBusy() && !isUnreachable();
     }
 
-    /** The call goes on after a request has stopped waiting for it. */
+    /** Shortens the wait while the server is unreachable. The call itself continues after the timeout. */
     private <T> CompletableFuture<T> withOutageTimeout(CompletableFuture<T> answer, T unknown) {
         return isUnreachable()
                 ? answer.copy().completeOnTimeout(unknown, OUTAGE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
@@ -153,7 +156,9 @@ public final class KubernetesAuthority implements AccessAuthority {
                         .thenApply(ApiServerMessages::decision)));
     }
 
-    /** These rights count in the nodes' namespace. Otherwise they could only be granted for all clusters. */
+    /**
+     * Checks cluster-wide rights in the nodes' own namespace. Otherwise they could only be granted for all clusters.
+     */
     private ResourceAttributes scoped(ResourceAttributes wanted) {
         return Set.of("backups", "limits", "namespaces").contains(wanted.resource())
                 ? new ResourceAttributes(wanted.verb(), wanted.resource(), ownNamespace, wanted.name())

@@ -13,12 +13,12 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Asks the API server. Answers are not cached: the application of a pod may have ended since. It has its own
- * connections, so that many waiting pods don't delay the authentication of callers.
+ * Looks up pods at the API server. Results are not cached, because a pod's application may have ended since. It has its
+ * own connections, so that many waiting pods don't delay the authentication of callers.
  *
  * <p>A node with open access may run without a reachable API server. If the server has never answered, and has been
- * silent for {@value #SILENCE_TIMEOUT_SECONDS} s, pods join unchecked. One slow answer is not enough: it must not let pods
- * join whose application does not run.
+ * silent for {@value #SILENCE_TIMEOUT_SECONDS} s, pods join unchecked. One slow response is not enough for that,
+ * because it would admit pods whose application is not running.
  */
 public final class KubernetesPodSource implements PodSource {
     private static final long SILENCE_TIMEOUT_SECONDS = 30;
@@ -73,7 +73,9 @@ public final class KubernetesPodSource implements PodSource {
         };
     }
 
-    /** Without a date from the server, this guesses late, so that a grace period never seems longer than it is. */
+    /**
+     * Returns the server's time. If it sent none, this errs late, so that a grace period never seems longer than it is.
+     */
     static Instant serverTime(Optional<Instant> date, Instant ownTime) {
         return date.orElse(ownTime.plus(CLOCK_SKEW));
     }

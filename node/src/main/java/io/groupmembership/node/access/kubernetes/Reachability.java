@@ -1,15 +1,15 @@
 package io.groupmembership.node.access.kubernetes;
 
 /**
- * Whether the API server is unreachable: a call has failed, and the server has answered no call since that one began. So
- * one slow call among others is no outage. A status of 500 or more is no answer, because a load balancer sends it for a
- * server that is gone, and so does a server without its storage.
+ * Tracks whether the API server is unreachable. It is if a call has failed, and no other call was answered since that
+ * one started. So one slow call among others is not an outage. A status of 500 or more does not count as an answer: a
+ * load balancer sends it for a server that is gone, and so does a server that has lost its storage.
  */
 final class Reachability {
     private long answers;
     private boolean unreachable;
 
-    /** Returns the mark for {@link #onCallEnded}. */
+    /** Returns a mark to pass to {@link #onCallEnded}. */
     synchronized long onCallStarted() {
         return answers;
     }

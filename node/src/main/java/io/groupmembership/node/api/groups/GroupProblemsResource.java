@@ -19,7 +19,7 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** The groups whose work is not being done. */
+/** Lists the groups whose leader or shards are not working, with the reasons. */
 @Path("/v1/problems")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
@@ -27,7 +27,7 @@ public class GroupProblemsResource {
 
     private static final int MAX_PROBLEMS = 1_000;
 
-    /** The heap of one problem of the answer. */
+    /** The estimated heap size of one problem in the response. */
     private static final int PROBLEM_BYTES = 512;
 
     private final GroupProblemTracker problems;

@@ -46,7 +46,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** One group: its view, its policy, and why its memberships ended. */
+/** Serves one group: its view, its policy, its problems, and why its memberships ended. */
 @Path("/v1/namespaces/{namespace}/groups/{group}")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups", description = "Views, policies, and why memberships ended")

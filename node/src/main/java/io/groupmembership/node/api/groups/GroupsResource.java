@@ -21,12 +21,12 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** All groups of the cluster. */
+/** Lists all groups of the cluster. */
 @Path("/v1/groups")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
 public class GroupsResource {
-    /** The heap of one group of the answer. */
+    /** The estimated heap size of one group in the response. */
     private static final int GROUP_BYTES = 256;
 
     private final StateReader reads;

@@ -32,16 +32,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Writes JSON that may be large, into {@link SharedBuffers}. Small answers are encoded at once, and large ones on separate
- * threads. Concurrent requests for the same JSON share one encoding. If there is no room for an answer, or for what it
- * is made from while it waits, its future fails with an {@link OverloadedException}.
+ * Encodes JSON that may be large into {@link SharedBuffers}. Small responses are encoded inline, and large ones on
+ * separate threads. Concurrent requests for the same JSON share one encoding. The future fails with an
+ * {@link OverloadedException} if there is no memory for the response, or for its input while it waits to be encoded.
  */
 @ApplicationScoped
 public class JsonBodyEncoder {
     /** Up to this many items are encoded by the caller, which takes about ten microseconds. */
     static final int MAX_INLINE_ITEMS = 64;
 
-    /** What an item costs while it waits, if it is an object of the state. */
+    /** The heap cost of an item that waits to be encoded, if it is only a reference into the state. */
     public static final int REFERENCE_BYTES = 4;
 
     private static final long CACHE_MILLIS = 2_000;
@@ -69,12 +69,12 @@ public class JsonBodyEncoder {
         void write(JsonGenerator json) throws IOException;
     }
 
-    /** The JSON of a view. */
+    /** Encodes a view. */
     public CompletableFuture<EncodedBody> view(ViewSnapshot snapshot) {
         return view(snapshot, MetadataFilter.EVERYONE);
     }
 
-    /** The JSON of a view with the selected members only. */
+    /** Encodes a view with only the selected members. */
     public CompletableFuture<EncodedBody> view(ViewSnapshot snapshot, MetadataFilter filter) {
         record Key(Object group, long view, long assignmentGeneration, MetadataFilter filter) {}
         GroupView view = snapshot.view();
@@ -85,7 +85,7 @@ public class JsonBodyEncoder {
     }
 
     /**
-     * JSON that is not shared.
+     * Encodes JSON that no other request shares.
      *
      * @param itemBytes the heap that the content holds for each item, beyond the state
      */
@@ -124,7 +124,7 @@ public class JsonBodyEncoder {
         return result;
     }
 
-    /** Keeps the bytes for later requests too, unless room is scarce. */
+    /** Gives the body to all waiting requests, and caches it briefly for later ones unless memory is scarce. */
     private void completeRequests(Object key, EncodedBody body) {
         removeRequests(key).forEach(request -> request.complete(body.retainedDuplicate()));
         if (reservedBytes() < memory.answers().limit() / 2) {
@@ -152,7 +152,7 @@ public class JsonBodyEncoder {
 
     private CompletableFuture<EncodedBody> encodeAsync(Object key, long heldBytes, Content content) {
         Quota readings = memory.readings();
-        // a single reading is never too large: it is a small part of the state's own size
+        // a single input is never refused for its size: it is small compared with the state itself
         long bytes = Math.min(heldBytes, readings.limit() / 2);
         if (!readings.tryAcquire(bytes)) {
             return CompletableFuture.failedFuture(

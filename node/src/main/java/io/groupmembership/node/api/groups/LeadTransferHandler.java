@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Carries out requests to move a group's lead. Each command names the present leader, so a late one has no effect. */
+/** Handles requests to transfer a group's lead. Each command names the current leader, so a late one has no effect. */
 @Singleton
 class LeadTransferHandler {
     private final StateReader reads;
@@ -57,7 +57,10 @@ class LeadTransferHandler {
                         .thenApply(result -> response(read, result, token.isPresent())));
     }
 
-    /** A request that is repeated, refused or withdrawn moves nothing, and gets its answer from the log. */
+    /**
+     * Fails unless the new leader is available. The check is skipped for a request that moves nothing (a retry, a
+     * refusal or a withdrawal), which gets its result from the log.
+     */
     private CompletableFuture<Void> requireAvailableTransferee(
             Transfer read, Optional<CommandRequest.IdempotencyKey> key) {
         Command.MoveLead move = read.command;

@@ -40,12 +40,12 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** Who has led a group, and who is to lead it. */
+/** Serves the history of a group's leaders, and requests to transfer the lead. */
 @Path("/v1/namespaces/{namespace}/groups/{group}/leaders")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
 public class LeadersResource {
-    /** What a term takes until it is written, with its texts. */
+    /** The estimated heap size of one term in the response, including its strings. */
     private static final int TERM_BYTES = 512;
 
     private final StateReader reads;
@@ -143,7 +143,7 @@ public class LeadersResource {
                                 end.reason().phrase(1) + evidence(removal, end.reason())));
     }
 
-    /** Empty if the reason says it all, or the removal is no longer on record. */
+    /** Returns the details of a removal, or "" if they add nothing to the reason or are no longer on record. */
     private static String evidence(Optional<RemovalRecord> record, MemberChangeType reason) {
         return record.filter(removal -> reason == MemberChangeType.CRASHED
                         || reason == MemberChangeType.EVICTED

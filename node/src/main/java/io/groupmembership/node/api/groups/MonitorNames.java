@@ -5,7 +5,8 @@ import io.groupmembership.membership.state.MembershipState;
 import java.util.List;
 
 /**
- * The nodeId of each monitor slot. Slots are never reused, so cached names stay valid, but newer slots may be missing.
+ * Maps the numeric slots by which the state refers to monitors to their nodeIds. Slots are never reused, so a cached
+ * instance stays correct, but may lack newer slots.
  */
 public final class MonitorNames {
     private final String[] bySlot;

@@ -25,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets and describes policies. A policy that also works with one seat gets one, and a warning, if three can't be had.
+ * Sets and describes the heartbeat policies of groups. If a policy should have three seats (monitors for each member)
+ * but can't get them, and also works with one, it gets one and a warning.
  */
 @Singleton
 class PolicyHandler {

@@ -48,7 +48,10 @@ public final class PolicyValidation {
                         Limits.MAX_MEMBERS));
     }
 
-    /** A policy that was read may be sent back, so the values that follow from the time are accepted beside it. */
+    /**
+     * Applies {@code outlastMillis}. The interval and the misses may be given too if they match the derived values, so
+     * that a client can send back a policy that it has read.
+     */
     private static GroupPolicy outlasting(Policy request, GroupPolicy plain) {
         Long millis = request.outlastMillis();
         if (millis == null) {

@@ -105,7 +105,10 @@ public class PrometheusResource {
                                 })));
     }
 
-    /** A pod that is only not ready stays a target, as in Prometheus's own discovery of pods. */
+    /**
+     * Whether a health check has failed. A pod that is merely not ready stays a target, as in Prometheus's pod
+     * discovery.
+     */
     private static boolean failsItsCheck(Member member) {
         MemberSpec spec = member.spec();
         return member.eligibility().unready()

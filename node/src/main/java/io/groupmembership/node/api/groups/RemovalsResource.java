@@ -34,7 +34,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** The removals of all groups; {@link GroupResource} has those of one group. */
+/** Lists the members that were removed from any group. {@link GroupResource} uses it for a single group. */
 @ApplicationScoped
 @Path("/v1/removals")
 @Produces(MediaType.APPLICATION_JSON)

@@ -53,12 +53,12 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.jspecify.annotations.Nullable;
 
-/** The shards of a group. {@code WatchRoutes} serves the stream of a member's own. */
+/** Serves the shards of a group. {@code WatchRoutes} serves the stream of a member's own shards. */
 @Path("/v1/namespaces/{namespace}/groups/{group}")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "shards", description = "Work that is divided among the members of a group")
 public class ShardsResource {
-    /** The heap of a taker, or of the owners and heirs of 16 shards. */
+    /** The estimated heap size of one member that takes shards, or of the current and next owners of 16 shards. */
     private static final int ITEM_BYTES = 256;
 
     private final StateReader reads;
@@ -171,7 +171,7 @@ public class ShardsResource {
                 grants(Objects.requireNonNullElse(report.released(), List.of())),
                 Optional.ofNullable(report.failures())
                         .map(ShardsResource::failures)
-                        // such a record must not raise the level
+                        // recording failures must not raise the format level
                         .filter(_ -> writes.level().includes(FormatLevel.LEVEL_8)));
         return (HeartbeatKeyAccess.isByHeartbeatKey(http)
                         ? restrictToReleases(http, requested)
@@ -185,7 +185,10 @@ public class ShardsResource {
                 .thenApply(_ -> Response.noContent().build());
     }
 
-    /** A heartbeat key can't raise the capacity. The releases of such a report still count: others wait for them. */
+    /**
+     * Restricts a report that was admitted by a heartbeat key, which may not raise the capacity. Its releases still
+     * apply, because other members wait for them.
+     */
     private CompletableFuture<Command.ReportShards> restrictToReleases(
             RoutingContext http, Command.ReportShards requested) {
         return reads.readLatest(

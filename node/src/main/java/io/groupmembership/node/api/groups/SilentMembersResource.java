@@ -18,7 +18,7 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** The members that may be removed next. */
+/** Lists the members that are missing heartbeats, and so may be removed next. */
 @ApplicationScoped
 @Path("/v1/silent")
 @Produces(MediaType.APPLICATION_JSON)
@@ -48,7 +48,7 @@ public class SilentMembersResource {
                 .thenApply(SilentMembersResource::answer);
     }
 
-    /** For {@link GroupResource}. */
+    /** Returns the silent members of one group, for {@link GroupResource}. */
     CompletionStage<SilentMembers> of(GroupKey group) {
         return reads.readLocal(state -> tracker.silentMembers(state, System.nanoTime()))
                 .thenApply(all -> answer(all.stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A view with the data needed to show it.
+ * A group's view as read from the state at one moment, with everything that is needed to encode it later.
  *
  * @param known whether the group exists; if not, it is shown as an empty group
  * @param assignmentGeneration grows whenever a monitor may have changed without a new view

@@ -31,18 +31,18 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** Lists keys. */
+/** Lists the keys of a namespace, page by page. */
 @Path("/v1/namespaces/{namespace}/kv")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "kv")
 public class KeyListResource {
-    /** The limit on keys in one answer: no log entry is applied while they are collected. */
+    /** The size of a page. It is limited because no log entry is applied while the keys are collected. */
     public static final int MAX_KEYS = 1_000;
 
-    /** The limit on the values of one answer; more than the largest value. */
+    /** The limit on the total size of the values in a page. Even the largest value fits. */
     private static final int MAX_VALUE_BYTES = 1024 * 1024;
 
-    /** The heap of one key that was found. */
+    /** The estimated heap size of one key that was found. */
     private static final int FOUND_BYTES = 32;
 
     private final StateReader reads;

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Checks the parameters of requests for keys. Throws a problem that names the invalid one. */
 public final class KeyParameters {
-    /** What users try first. Ignoring one would make a write unconditional that is meant to be conditional. */
+    /** Parameters that users may mistake for conditions. Ignoring one would silently make the write unconditional. */
     private static final List<String> MISTAKEN_CONDITIONS =
             List.of("incarnation", "if-leader", "ifLeader", "if-owner", "ifOwner");
 
@@ -18,7 +18,7 @@ public final class KeyParameters {
 
     private KeyParameters() {}
 
-    /** Empty for all keys of the namespace. */
+    /** Returns the requested prefix, or "" for all keys of the namespace. */
     public static String prefix(RoutingContext http) {
         String prefix = QueryParameters.single(http, "prefix").orElse("");
         Names.prefixProblem(prefix).ifPresent(phrase -> {

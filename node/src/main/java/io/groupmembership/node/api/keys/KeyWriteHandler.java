@@ -30,9 +30,10 @@ class KeyWriteHandler {
     private final StateWriter writes;
 
     /**
-     * A token that must be valid when the write is applied.
+     * A fencing token that must be valid when the write is applied.
      *
-     * @param name tells it from all other tokens of the namespace
+     * @param name distinguishes it from all other tokens of the namespace
+     * @param guarded wraps a write in the command that checks the token
      */
     record Fence(String name, Function<Command.KvWrite, Command> guarded) {}
 

@@ -28,7 +28,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Carries out requests to change a member in place. */
+/** Handles requests to change a member in place: drain it, set its readiness or metadata, or give up its lead. */
 @ApplicationScoped
 class AmendHandler {
     private final StateReader reads;
@@ -53,7 +53,7 @@ class AmendHandler {
         this.oldAgents = oldAgents;
     }
 
-    /** Throws a problem, or fails with one. */
+    /** Applies the request. A problem is either thrown or fails the future. */
     CompletableFuture<AmendResponse> amend(RoutingContext http, GroupKey group, String memberId) {
         OptionalLong incarnation = IncarnationParameters.parse(http, "incarnation");
         AmendRequest request = CollectedBody.json(http, AmendRequest.class);
@@ -68,7 +68,7 @@ class AmendHandler {
         }
         List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
-        // without the token: an agent repeats its request without one, under the same key, if a node is too old for it
+        // the digest omits the token: if a node is too old for it, the agent retries without it, under the same key
         Optional<CommandRequest.IdempotencyKey> key = StateWriter.key(
                 http,
                 List.of(group.namespace(), group.name(), "members", memberId),
@@ -76,7 +76,7 @@ class AmendHandler {
         CompletableFuture<Result> result;
         Long token = request.token();
         if (token != null) {
-            // the weaker form needs one idempotency key for all repetitions, but a member's differs from its pod's
+            // the older form needs one idempotency key for all retries, but that key depends on the credentials
             boolean isByHeartbeatKey = HeartbeatKeyAccess.isByHeartbeatKey(http);
             result = successors
                     .beforeHandover(group, incarnation.orElse(0), isByHeartbeatKey)
@@ -91,7 +91,9 @@ class AmendHandler {
         return result.thenApply(done -> response(amend, done));
     }
 
-    /** Reads the latest metadata first, because the amendment replaces all of it. */
+    /**
+     * Marks a leader's work as failed. It reads the latest metadata first, because the amendment replaces all of it.
+     */
     private CompletableFuture<AmendResponse> recordFailure(
             GroupKey group, String memberId, OptionalLong incarnation, Function<Map<String, String>, Amendment> mark) {
         if (incarnation.isEmpty()) {
@@ -105,7 +107,10 @@ class AmendHandler {
         });
     }
 
-    /** The change of a kept member asks for the level at which it outlasts a crash, but works without it too. */
+    /**
+     * Proposes the change. For a kept member, it tries to raise the format level so that the change survives the
+     * member's crash, and falls back to the plain change.
+     */
     private CompletableFuture<Result> propose(Optional<CommandRequest.IdempotencyKey> key, Command.Amend amend) {
         CommandRequest plain = new CommandRequest(key, amend);
         if (writes.level().includes(FormatLevel.LEVEL_4) || !writes.isKept(amend.group(), amend.memberId())) {
@@ -118,7 +123,10 @@ class AmendHandler {
                 .exceptionallyCompose(StateWriter.ifLevelIsTooLow(() -> writes.propose(plain)));
     }
 
-    /** Agents that name no token send exactly this, and no User-Agent, unlike most other programs. */
+    /**
+     * Recognizes older agents, which name no token. They send exactly this request and, unlike most programs, no
+     * User-Agent.
+     */
     private static boolean isFromOldAgent(RoutingContext http, Command.Amend amend) {
         return amend.amendments().equals(List.of(HandoverHandler.WITHOUT_TOKEN))
                 && amend.incarnation().isPresent()

@@ -33,7 +33,7 @@ final class AmendValidation {
             throw Problems.invalidField("drained", "can't be false for a pod that is being deleted");
         }
         if (metadata.containsKey(PodRun.TERMINATING) && Boolean.TRUE.equals(request.lead())) {
-            // every agent accepts this answer, and stops asking once the operator has drained it
+            // every agent accepts this response, and stops retrying once the operator has drained it
             throw Problems.unavailable("a pod that is being deleted can't lead again");
         }
         List<Amendment> amendments = new ArrayList<>();
@@ -71,7 +71,7 @@ final class AmendValidation {
         return new Amendment.Described(MetadataValidation.check("metadata", marked));
     }
 
-    /** A request may replace a pod's metadata only to add this mark. */
+    /** Adds the mark that a pod is terminating, which is the only permitted change to a pod's metadata. */
     private static Map<String, String> markedAsTerminating(Map<String, String> current, Map<String, ?> requested) {
         Map<String, String> marked = new HashMap<>(current);
         marked.put(PodRun.TERMINATING, "true");
@@ -81,7 +81,7 @@ final class AmendValidation {
         return marked;
     }
 
-    /** The pod may report a failure after the operator has read its metadata. */
+    /** Ignores the failure mark, because the pod may report a failure after the operator has read its metadata. */
     private static Map<String, ?> withoutFailure(Map<String, ?> metadata) {
         Map<String, ?> rest = new HashMap<>(metadata);
         rest.remove(GroupDiagnosis.FAILED_TOKEN);

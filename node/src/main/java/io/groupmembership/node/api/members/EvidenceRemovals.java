@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Removes members of which it is known that they have stopped, without waiting for their leases. */
+/** Removes members that are known to have stopped, without waiting for their leases to expire. */
 @Singleton
 class EvidenceRemovals {
-    /** Another node may take over a member between the check and the removal. */
+    /** A removal is retried, because it has no effect if the member gets another monitor after it was read. */
     private static final int ATTEMPTS = 3;
 
     private final StateReader reads;

@@ -38,7 +38,10 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** Takes evidence that is stronger than missed heartbeats: a kubelet saw a process end, or a person knows it. */
+/**
+ * Accepts reports that members' processes have ended, from a kubelet or a person. Such evidence is stronger than missed
+ * heartbeats.
+ */
 @Path("/v1/namespaces/{namespace}/groups/{group}")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "members", description = "Join and leave a group")

@@ -17,11 +17,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes one token away from a member, and never a later one.
+ * Handles a member's request to give up the lead. It takes away only the named fencing token, never a later one.
  *
  * <p>From {@link FormatLevel#LEVEL_3} on, the command names the token, and the state compares it. Below that level this
- * node compares it, and proposes the command without it. The node may pause between the two steps while another node
- * carries out a repetition. So both use the same idempotency key, and the late command has no effect.
+ * node compares it, and proposes the command without it. The node may be paused between those two steps while another
+ * node handles a retry. So both use the same idempotency key, and the late command has no effect.
  *
  * <p>The amendments that callers pass include {@link #WITHOUT_TOKEN}.
  */
@@ -38,8 +38,8 @@ class HandoverHandler {
     }
 
     /**
-     * Raises the format level if the token is the member's present one and all nodes allow it. A silent node does not
-     * stop a handover, because both forms leave the same state.
+     * Gives up the token. This raises the format level if the token is current and all nodes allow it. An unreachable
+     * node does not block the handover, because both forms of the command lead to the same state.
      */
     CompletableFuture<Result> giveUp(Amend amend, long token, Optional<IdempotencyKey> key) {
         if (writes.level().includes(FormatLevel.LEVEL_3)) {
@@ -57,7 +57,7 @@ class HandoverHandler {
         });
     }
 
-    /** Never raises the format level to {@link FormatLevel#LEVEL_3}. */
+    /** Gives up the token without raising the format level to {@link FormatLevel#LEVEL_3}. */
     CompletableFuture<Result> giveUpAtPresentLevel(Amend amend, long token) {
         return writes.level().includes(FormatLevel.LEVEL_3)
                 ? proposeWithToken(amend, token, Optional.empty())
@@ -82,7 +82,7 @@ class HandoverHandler {
         });
     }
 
-    /** Proposed even if no amendment is left: the key then stops a late repetition that has no token. */
+    /** Proposes the rest of the request even if nothing is left, so that its key stops a late retry without a token. */
     private CompletableFuture<Result> proposeOtherAmendments(Amend amend, Optional<IdempotencyKey> key) {
         List<Amendment> others = amend.amendments().stream()
                 .filter(one -> !one.equals(WITHOUT_TOKEN))
@@ -98,7 +98,10 @@ class HandoverHandler {
                 .orElse(OptionalLong.empty()));
     }
 
-    /** A key for a request that has none. It is the same on all nodes, and no client's key is equal to it. */
+    /**
+     * Derives an idempotency key for a request without one. It is the same on all nodes, and never equals a client's
+     * key.
+     */
     private static Optional<IdempotencyKey> keyOf(Amend amend, long token) {
         return IdempotencyKeys.of(
                 Optional.of(Long.toString(token)),

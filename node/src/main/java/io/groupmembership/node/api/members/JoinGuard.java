@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks a pod that was admitted on the condition that it joins as itself: with its own name, uid and addresses. If it
- * does not, it needs the right to create members, like any other caller.
+ * Authorizes a join once its body is known, and checks its addresses. A pod needs no right to join as itself: with its
+ * own name, uid and addresses. Otherwise it needs the right to create members, like any other caller.
  */
 @ApplicationScoped
 class JoinGuard {

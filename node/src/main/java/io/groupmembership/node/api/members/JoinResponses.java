@@ -13,7 +13,7 @@ import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the answers to joins. */
+/** Builds the responses to single and batch joins. */
 final class JoinResponses {
     private JoinResponses() {}
 

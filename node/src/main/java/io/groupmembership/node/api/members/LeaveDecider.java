@@ -21,12 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether an agent's goodbye removes its member at once, or only revokes it. An agent in a pod does not know
- * whether its application has ended, so the node looks at the pod: see {@link PodLeaveDecision}.
+ * Decides whether an agent's request to leave removes its member at once, or only revokes it. An agent in a pod does
+ * not know whether its application has ended, so the node checks the pod: see {@link PodLeaveDecision}.
  */
 @Singleton
 class LeaveDecider {
-    /** A kubelet ends the sidecar of a completed job at once, and reports the job's end a moment later. */
+    /**
+     * The delay before a second lookup. A kubelet stops the sidecar of a completed job at once, but reports the job's
+     * end a moment later.
+     */
     private static final int RETRY_DELAY_MILLIS = 300;
 
     private final PodSource pods;
@@ -41,15 +44,15 @@ class LeaveDecider {
     private sealed interface Finding {
         record OfPod(PodLeaveDecision outcome) implements Finding {}
 
-        /** The member is no pod, the caller is not that pod, or this node may not look at pods. */
+        /** The member is not a pod, the caller is not that pod, or this node may not read pods. */
         record Unchecked() implements Finding {}
 
         record Unanswered(String reason) implements Finding {}
     }
 
     /**
-     * The command for an agent that speaks for its application, unless its pod shows otherwise. Fails with a problem if
-     * the agent has to ask again.
+     * Chooses the command for an agent that says its application has ended: a leave, unless the pod shows otherwise.
+     * Fails with a problem if the agent has to retry.
      */
     CompletableFuture<Command> decideLeave(
             RoutingContext http, GroupKey group, String memberId, long incarnation, Evidence evidence) {
@@ -70,7 +73,10 @@ class LeaveDecider {
         });
     }
 
-    /** The command for an agent whose application may still rely on its lease, unless its pod has ended. */
+    /**
+     * Chooses the command for an agent whose application may still rely on its lease: a revocation, unless the pod has
+     * ended.
+     */
     CompletableFuture<Command> decideRevoke(RoutingContext http, GroupKey group, String memberId, long incarnation) {
         return find(http, group, memberId, incarnation)
                 .thenApply(finding -> finding.equals(new Finding.OfPod(PodLeaveDecision.ENDED))

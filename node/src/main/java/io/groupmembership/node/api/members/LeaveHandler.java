@@ -30,7 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Carries out requests to end a membership. */
+/** Handles requests to end a membership: a leave, an eviction, a withdrawn join or a lease release. */
 @ApplicationScoped
 class LeaveHandler {
     /** A hundred years. */
@@ -55,7 +55,7 @@ class LeaveHandler {
         this.replica = replica;
     }
 
-    /** Throws a problem, or fails with one. */
+    /** Applies the request. A problem is either thrown or fails the future. */
     CompletableFuture<Response> leave(RoutingContext http, GroupKey group, String memberId) {
         OptionalLong incarnation = IncarnationParameters.parse(http, "incarnation");
         OptionalLong revoke = IncarnationParameters.parse(http, "revoke");
@@ -108,7 +108,7 @@ class LeaveHandler {
         return result.thenApply(done -> response(group, memberId, done));
     }
 
-    /** How the member's command ended. That is only for people, so it never raises the format level. */
+    /** Reads how the member's command ended. That is only informational, so it never raises the format level. */
     private Evidence evidence(RoutingContext http, OptionalLong incarnation) {
         if (!QueryParameters.has(http, "exitCode") && !QueryParameters.has(http, "ranMillis")) {
             return Evidence.NONE;
@@ -145,7 +145,10 @@ class LeaveHandler {
         };
     }
 
-    /** Makes sure that a removed member that leaves does not rejoin. From format level 4 on, the leave has done that. */
+    /**
+     * Stops a kept member from rejoining if it leaves after its removal. From format level 4 on, the leave itself does
+     * that.
+     */
     private CompletableFuture<Result> forget(GroupKey group, String memberId, Result left) {
         if (!(left instanceof Result.Refused refused) || refused.reason() != Refusal.NOT_A_MEMBER) {
             return CompletableFuture.completedFuture(left);

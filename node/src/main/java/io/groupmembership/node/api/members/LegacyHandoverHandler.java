@@ -23,16 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Carries out what {@link LegacyHandovers} decides when an agent gives up the lead without naming its token. */
+/** Does what {@link LegacyHandovers} decides when an older agent gives up the lead without naming its token. */
 @Singleton
 class LegacyHandoverHandler implements StateListener {
     /**
-     * How long a request may be kept waiting. Such an agent waits 10 s for an answer, and repeats a request after 5 s at
-     * most, so one of its requests is here when the time is up.
+     * How long a request may be held. An older agent waits 10 s for a response and retries after 5 s at most, so one of
+     * its requests is always being held when the handover becomes due.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-    /** The boot clock may be this coarse. */
+    /** The minimum delay, because the boot clock may be this coarse. */
     private static final Duration MIN_DELAY = Duration.ofMillis(10);
 
     private final Replica replica;
@@ -59,7 +59,7 @@ class LegacyHandoverHandler implements StateListener {
         replica.addListener(this);
     }
 
-    /** Fails with a problem if the agent has to ask again later. */
+    /** Gives up the lead when that is safe. Fails with a problem if the agent has to retry later. */
     CompletableFuture<Result> giveUp(Amend amend) {
         return giveUp(amend, TIMEOUT);
     }
@@ -107,7 +107,7 @@ class LegacyHandoverHandler implements StateListener {
 
     @Override
     public void onViewChanged(ViewChange change) {
-        // a join neither begins nor ends a hold-back of the leader
+        // a join does not affect whether the leader has been told to step down
         if (change.amended().isEmpty() && change.left().isEmpty()) {
             return;
         }

@@ -102,7 +102,7 @@ class LoopbackGuard {
                 .toList();
     }
 
-    /** The address of the first node comes from its settings, and nothing has validated it. */
+    /** Parses leniently, because the first node's address comes from its settings and has not been validated. */
     private static Optional<HostPort> hostPort(String address) {
         try {
             return Optional.of(HostPort.parse(address));

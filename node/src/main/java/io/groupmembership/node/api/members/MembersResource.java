@@ -43,7 +43,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** Joining and leaving a group. */
+/** Serves the requests to join a group, to change a member, and to leave. */
 @Path(MembersResource.GROUP)
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "members", description = "Join and leave a group")

@@ -6,7 +6,7 @@ import io.groupmembership.protocol.Limits;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for a member's metadata: keys of printable ASCII, values of any text, together at most 4 KiB in UTF-8. */
+/** Validates a member's metadata: keys of printable ASCII, values of any text, together at most 4 KiB in UTF-8. */
 final class MetadataValidation {
     private MetadataValidation() {}
 

@@ -35,14 +35,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds a pod's membership to one run of its application, by the rules of {@link PodRunRules}. It looks at the pod again
- * each time.
+ * Binds a pod's membership to one run of its application, by the rules of {@link PodRunRules}. It looks up the pod at
+ * each join, and whenever the operator reports that its containers have ended.
  */
 @Singleton
 class PodRunChecker {
     private static final Logger LOG = LoggerFactory.getLogger(PodRunChecker.class);
 
-    /** Half of the calls to the API server that may be in progress. */
+    /** This is half of the calls to the API server that may be in flight. */
     private static final int MAX_CONCURRENT_LOOKUPS = 32;
 
     private final PodSource pods;
@@ -125,8 +125,8 @@ class PodRunChecker {
     private record Verdict(GroupKey group, Member member, RunStatus fate) {}
 
     /**
-     * Returns how many memberships have ended, or will end when their leases expire. Members without a running
-     * container leave in one view.
+     * Looks up the reported pods, and ends the memberships whose run is over. Returns how many memberships have ended,
+     * or will end when their leases expire. Members without a running container leave in one view.
      */
     CompletableFuture<Integer> checkPods(GroupKey group, List<EvidenceValidation.Ended> reported) {
         return reads.readLatest(state -> suspects(state, group, reported))
@@ -166,8 +166,8 @@ class PodRunChecker {
     }
 
     /**
-     * Does nothing about a deleted pod that has a sidecar, which leaves the group after the application has ended. A pod
-     * without one leaves when it is gone, because another pod may get its address.
+     * Decides what happens to a member. A deleted pod with a sidecar is left alone, because the sidecar leaves after
+     * the application has ended. A pod without one is removed when it is gone, because another pod may get its address.
      */
     private static RunStatus fate(PodLookup lookup, GroupKey group, Suspect one) {
         MemberSpec member = one.member().spec();
@@ -232,7 +232,7 @@ class PodRunChecker {
                 new Evidence(-1, List.of(finding), Map.of()));
     }
 
-    /** The commands are conditional on the incarnation, so repeating one does nothing. */
+    /** Submits without an idempotency key. The commands are conditional on the incarnation, so a retry does nothing. */
     private CompletableFuture<?> submit(Command command) {
         return replica.submit(new CommandRequest(Optional.empty(), command));
     }

@@ -81,7 +81,7 @@ class ProbeNetworkGuard {
         }
     }
 
-    /** Of host:port, or of host:port/path; both were validated before. */
+    /** Parses a validated address of the form host:port or host:port/path. */
     static HostPort hostPort(String address) {
         int slash = address.indexOf('/');
         return HostPort.parse(slash < 0 ? address : address.substring(0, slash));

@@ -25,7 +25,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out {@link RestoreLeaseWait}: refuses members with a lease during the wait, and records its end. */
+/**
+ * After a restore or a forced recovery, refuses joins that would get a lease until all leases of the old cluster have
+ * expired. It then records the end of that wait in the log. {@link RestoreWait} has the rule.
+ */
 @Startup
 @Singleton
 class RestoreWaitGuard {
@@ -40,7 +43,7 @@ class RestoreWaitGuard {
     /** Guarded by itself. Take the state's lock first. */
     private final RestoreLeaseWait rule;
 
-    /** Once true, it stays true: a later restore or recovery starts new processes. */
+    /** Whether the wait is over. It never starts again, because a later restore or recovery starts new processes. */
     private volatile boolean expired;
 
     @Inject
@@ -106,7 +109,7 @@ class RestoreWaitGuard {
         }
     }
 
-    /** Records the end of the wait if that is due. Returns whether the state has it. */
+    /** Records the end of the wait if it is due. Returns whether the end is recorded in the state. */
     boolean recordEnd() throws InterruptedException {
         if (!replica.servesClients()) {
             return false;

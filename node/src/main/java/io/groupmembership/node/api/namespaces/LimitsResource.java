@@ -29,7 +29,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The limits of namespaces. They are outside any namespace, so that no right within one can raise them. */
+/** Serves the limits of namespaces. The path is outside any namespace, so that no right within one can raise them. */
 @Path("/v1/limits")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "namespaces")
@@ -102,7 +102,9 @@ public class LimitsResource {
                 .thenCompose(_ -> reads.readLatest(state -> new NamespaceUsageReader(state).limits()));
     }
 
-    /** The audit line can't name them, because it is written before the body is read. */
+    /**
+     * Formats the limits for the log. The audit line can't name them, because it is written before the body is read.
+     */
     private static List<String> words(List<NamespaceLimitSetting> settings) {
         return settings.stream()
                 .map(one -> (one.namespace().equals(NamespaceLimitSetting.DEFAULTS) ? "(defaults)" : one.namespace())

@@ -28,7 +28,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** The namespaces that have data. */
+/** Lists and deletes the namespaces that have data. */
 @Path("/v1/namespaces")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "namespaces")

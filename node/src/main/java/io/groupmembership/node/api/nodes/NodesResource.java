@@ -41,15 +41,18 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** The nodes, and the members that each monitors. */
+/** Lists the nodes, and the members that each monitors. */
 @Path("/v1/nodes")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "nodes", description = "The nodes of the cluster, and their Raft group")
 public class NodesResource {
-    /** Short, because callers use this request to see whether a node has a majority. */
+    /**
+     * How long to wait for the peers' format levels. It is short, because callers use this request to see whether a
+     * node has a majority.
+     */
     private static final Duration PEER_TIMEOUT = Duration.ofMillis(300);
 
-    /** The heap of one {@link Monitored} in its list. */
+    /** The estimated heap size of one {@link Monitored} in its list. */
     private static final int MONITORED_BYTES = 24;
 
     private final StateReader reads;

@@ -13,7 +13,7 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** The Raft group, read-only: changes are made at the admin port. */
+/** Serves the state of the Raft group. Changes are made at the admin port. */
 @Path("/v1/raft")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "nodes")

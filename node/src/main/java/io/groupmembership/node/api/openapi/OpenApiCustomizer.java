@@ -30,7 +30,7 @@ public final class OpenApiCustomizer implements OASFilter {
     private static final String GROUP_PATH = "/v1/namespaces/{namespace}/groups/{group}";
     private static final String KEYS_PATH = "/v1/namespaces/{namespace}/kv";
 
-    /** Answered from the node's own state: {@code consistency} does not apply. */
+    /** These paths are answered from the node's own state, so {@code consistency} does not apply. */
     private static final Set<String> LOCAL_READ_PATHS = Set.of("/v1/raft", "/v1/changes", "/v1/silent", "/v1/problems");
 
     private static final Map<String, String> PROBLEMS = Map.ofEntries(
@@ -78,7 +78,9 @@ public final class OpenApiCustomizer implements OASFilter {
         SecuritySchemes.addTo(api);
     }
 
-    /** They have the body and the responses of the plain write, whose name theirs begins with. */
+    /**
+     * Gives each fenced write the body and the responses of its plain write: putValueIfLeader gets those of putValue.
+     */
     private static void completeFencedWrites(OpenAPI api) {
         Map<String, Operation> byId = new TreeMap<>();
         api.getPaths()

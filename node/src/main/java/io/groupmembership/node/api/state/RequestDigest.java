@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash over a sequence of values, each with its length, so that two different sequences never give the same input.
+ * Hashes the parts of a request for its idempotency key. Each value is prefixed with its length, so that two different
+ * sequences never give the same input.
  */
 public final class RequestDigest {
     private final MessageDigest sha256;

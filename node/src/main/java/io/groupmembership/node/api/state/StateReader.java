@@ -13,8 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * Reads the state after a barrier, so that it includes everything that was acknowledged before; or without one, if the
- * request asks for a stale read.
+ * Reads the replicated state for requests. A read is linearizable: it waits for a read barrier, and so sees everything
+ * that was acknowledged before. Only a stale read skips the barrier.
  */
 @ApplicationScoped
 public class StateReader {
@@ -28,9 +28,7 @@ public class StateReader {
         this.replica = replica;
     }
 
-    /**
-     * @param http has the query parameter {@code consistency}, see {@link #isStale}
-     */
+    /** Reads with the consistency that the request asks for: see {@link #isStale}. */
     public <T> CompletableFuture<T> read(RoutingContext http, Function<MembershipState, T> reader) {
         return isStale(http)
                 ? readLocal(reader)
@@ -38,8 +36,8 @@ public class StateReader {
     }
 
     /**
-     * Like {@link #read}, for a single item, which takes less time than handing over to another thread. Dependent
-     * futures may run on a thread of Ratis, and must be as quick.
+     * Like {@link #read}, but without switching threads, which would take longer than reading a single item. Dependent
+     * futures may run on a thread of Ratis, so they must be just as quick.
      */
     public <T> CompletableFuture<T> lookUp(RoutingContext http, Function<MembershipState, T> reader) {
         return isStale(http) ? lookUpLocal(reader) : replica.barrier().thenCompose(_ -> lookUpLocal(reader));

@@ -47,8 +47,9 @@ public class StateWriter {
     }
 
     /**
-     * For {@code exceptionallyCompose}: uses an older form of a request if a node is older, or holds the format level.
-     * Not if a node is only silent: the weaker form would outlast its silence.
+     * Returns a handler for {@code exceptionallyCompose} that falls back to an older form of a command if a node is
+     * older, or holds the format level. It does not fall back if a node is merely unreachable, because the weaker form
+     * would stay in effect after that node is back.
      */
     public static <T> Function<Throwable, CompletableFuture<T>> ifLevelIsTooLow(
             Supplier<CompletableFuture<T>> olderForm) {

@@ -41,7 +41,11 @@ public class AccessAudit {
         }
     }
 
-    /** @param kind value of the metric's tag "reason" */
+    /**
+     * Logs and counts a refused request.
+     *
+     * @param kind the value of the metric's tag "reason"
+     */
     void logDenied(RoutingContext http, Caller caller, ResourceAttributes wanted, String kind, String reason) {
         Counter.builder("gm.access.denied")
                 .description("Requests that were denied")
@@ -75,7 +79,7 @@ public class AccessAudit {
         AUDIT.info("{}", new String(StrictJson.write(line), StandardCharsets.UTF_8));
     }
 
-    /** The client's IP address, also behind trusted proxies. */
+    /** Returns the client's IP address, even if the client is behind trusted proxies. */
     String remote(RoutingContext http) {
         return proxies.client(peer(http), http.request().headers().getAll("X-Forwarded-For"));
     }

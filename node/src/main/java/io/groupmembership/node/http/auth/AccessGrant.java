@@ -7,7 +7,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 
 /**
- * What a request was authorized for.
+ * The record of who sent a request and what it was authorized for, which stays attached to the request.
  *
  * @param isSelfJoin whether a pod was admitted on the condition that it joins as itself; {@code JoinGuard} checks that
  *     once the body is read
@@ -15,7 +15,7 @@ import java.util.Optional;
 public record AccessGrant(Caller caller, Operations.Match match, ResourceAttributes wanted, boolean isSelfJoin) {
     private static final String KEY = "gm.access";
 
-    /** Whether only a heartbeat key has admitted the request; {@link HeartbeatKeyAccess} checks the body once it is read. */
+    /** Whether the request was admitted by a heartbeat key alone. {@link HeartbeatKeyAccess} then checks its body. */
     boolean isByHeartbeatKey() {
         return caller.proof() == Caller.CredentialType.HEARTBEAT_KEY;
     }
@@ -24,7 +24,7 @@ public record AccessGrant(Caller caller, Operations.Match match, ResourceAttribu
         http.put(KEY, this);
     }
 
-    /** Empty if access is open, and for operations that are open to everyone. */
+    /** Returns the request's grant. There is none if access is open, or if the operation is open to everyone. */
     public static Optional<AccessGrant> of(RoutingContext http) {
         return Optional.ofNullable(http.<AccessGrant>get(KEY));
     }

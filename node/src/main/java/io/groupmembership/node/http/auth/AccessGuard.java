@@ -93,8 +93,8 @@ public class AccessGuard {
     }
 
     /**
-     * Whether the caller of an admitted request would still be admitted. If the authority can't answer, the request goes
-     * on, unless only a member's key has admitted it and that key no longer counts.
+     * Checks whether a long-running request would still be admitted. If the authority can't answer, the request
+     * continues, unless it was admitted by a heartbeat key that is no longer valid.
      */
     public Future<Boolean> isStillAllowed(RoutingContext http) {
         AccessGrant grant = AccessGrant.of(http).orElseThrow();
@@ -205,7 +205,9 @@ public class AccessGuard {
         return new Verdict.Reject(Problems.tooFast("too many requests from this caller"));
     }
 
-    /** The authority has not decided. If that is because it is unreachable, a member's heartbeat key counts. */
+    /**
+     * Handles a request that the authority could not decide. If it is unreachable, a heartbeat key is accepted instead.
+     */
     private CompletableFuture<Verdict> fallBackToHeartbeatKey(
             RoutingContext http,
             Optional<Operations.Match> match,
@@ -245,7 +247,7 @@ public class AccessGuard {
         });
     }
 
-    /** The problem for a caller without the right. Also logs and counts the refusal. */
+    /** Logs and counts the refusal of a caller who lacks a right, and returns the problem to answer with. */
     public ProblemException denyForbidden(
             RoutingContext http, Caller caller, ResourceAttributes wanted, String reason) {
         audit.logDenied(http, caller, wanted, "forbidden", reason);
@@ -272,7 +274,10 @@ public class AccessGuard {
                                 .thenCompose(byRight -> orByLabel(byRight, caller, match, wanted)));
     }
 
-    /** A pod that is about to join a group may read it like a member. */
+    /**
+     * Overrides a denial if the caller is a pod with the group's label: it is about to join, and may read like a
+     * member.
+     */
     private CompletableFuture<AccessDecision> orByLabel(
             AccessDecision byRight, Caller caller, Operations.Match match, ResourceAttributes wanted) {
         Optional<PodIdentity> reader = caller.pod()
@@ -310,7 +315,10 @@ public class AccessGuard {
                 readers);
     }
 
-    /** A member repeats its join to have its pod checked, and a handover may depend on that. */
+    /**
+     * Whether this is a join by a caller who is not a member yet. Members send their join again to have their pod
+     * checked, and must not be held back, because a handover may depend on that check.
+     */
     private boolean isNewcomer(RoutingContext http, Operations.Match match) {
         ResourceAttributes wanted = attributes(http, match);
         return isJoin(wanted) && !outage.isFromMember(http, match, wanted);

@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates the configured access control, and reloads its files while the node runs. */
+/** Produces the CDI beans for access control from the settings, and reloads their files while the node runs. */
 @ApplicationScoped
 public class AccessProducers {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
@@ -56,7 +56,7 @@ public class AccessProducers {
                 new RateLimiter(positive("gm.caller-rate", settings.callerRate()), System::nanoTime));
     }
 
-    /** Created at the start, so that an invalid setting stops the node. */
+    /** This bean is created at startup, so that an invalid setting stops the node. */
     @Produces
     @Singleton
     @Startup

@@ -37,7 +37,7 @@ final class Credentials {
         return authority.authenticate(header.substring(BEARER.length()).strip());
     }
 
-    /** A connection may outlive its certificate. */
+    /** Checks the validity again for each request, because a connection may outlive its certificate. */
     private static Authentication caller(X509Certificate certificate) {
         try {
             certificate.checkValidity();

@@ -14,8 +14,8 @@ import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs after the guard, and checks that the request runs only what the guard authorized. It compares the matched
- * resource and its decoded names with those of the grant, and refuses anything else.
+ * Checks that the REST framework runs only what {@link AccessGuard} has authorized. It compares the matched resource
+ * and its decoded path parameters with those of the {@link AccessGrant}, and refuses the request if they differ.
  */
 @Singleton
 public final class GrantCheckFilter {
@@ -43,7 +43,7 @@ public final class GrantCheckFilter {
         return null;
     }
 
-    /** The template of the path, without patterns. */
+    /** Returns the resource's path template, without regular expressions. */
     private static String path(ResourceInfo resource) {
         return (of(resource.getResourceClass().getAnnotation(Path.class))
                         + of(resource.getResourceMethod().getAnnotation(Path.class)))

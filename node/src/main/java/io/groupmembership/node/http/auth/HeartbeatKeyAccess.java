@@ -18,8 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Carries out the {@link OutageRights}. The guard admits a request by its head. A resource that changes a member then
- * calls {@link #checkBody}, because only the body shows whether the member gives something up.
+ * Lets a member authenticate with its heartbeat key while the Kubernetes API server is unreachable, for the few
+ * requests that {@link OutageRights} allows.
+ *
+ * <p>{@link AccessGuard} admits such a request by its path and headers. A resource that changes a member must then call
+ * {@link #checkBody}, because only the body shows whether the member merely gives something up.
  */
 @ApplicationScoped
 public class HeartbeatKeyAccess {
@@ -39,7 +42,7 @@ public class HeartbeatKeyAccess {
         this.audit = audit;
     }
 
-    /** The present member that has proved this request, if the rule allows it. It waits for the state's lock. */
+    /** Returns the current member that signed this request, if it may make it. Blocks on the state's lock. */
     Optional<Caller> member(RoutingContext http, Operations.Match match, ResourceAttributes wanted) {
         String name = match.parameters().getOrDefault("group", "");
         GroupKey group = new GroupKey(wanted.namespace(), name);
@@ -57,7 +60,10 @@ public class HeartbeatKeyAccess {
                         Optional.empty()));
     }
 
-    /** Whether a present member has proved this request. It does not wait: while the state is locked, former ones count. */
+    /**
+     * Whether a current member signed this request. It never blocks: while the state is locked, former members count
+     * too.
+     */
     boolean isFromMember(RoutingContext http, Operations.Match match, ResourceAttributes wanted) {
         GroupKey group = new GroupKey(wanted.namespace(), match.parameters().getOrDefault("group", ""));
         return authenticProof(http, group)
@@ -85,12 +91,15 @@ public class HeartbeatKeyAccess {
                 .flatMap(RequestProof::parse);
     }
 
-    /** Whether nothing but a heartbeat key has admitted this request. */
+    /** Whether the request was admitted by a heartbeat key alone. */
     public static boolean isByHeartbeatKey(RoutingContext http) {
         return AccessGrant.of(http).filter(AccessGrant::isByHeartbeatKey).isPresent();
     }
 
-    /** Throws a problem if a request by key does more than give up, or does not have the body that was proved. */
+    /**
+     * Checks a request that was admitted by a heartbeat key. Throws a problem if the signature does not cover its body,
+     * or if it does more than give something up.
+     */
     public void checkBody(RoutingContext http, boolean onlyGivesUp) {
         if (!isByHeartbeatKey(http)) {
             return;

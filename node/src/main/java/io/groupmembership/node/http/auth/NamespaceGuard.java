@@ -12,10 +12,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Keeps namespaces that the cluster does not allow from getting any data, even from an administrator.
+ * Refuses the first write to a namespace that the cluster does not allow, even from an administrator.
  *
- * <p>Only a namespace's first write needs the authority. So one that has data keeps working, even if it is no longer
- * allowed, or if the API server is away.
+ * <p>Only the first write needs the authority. So a namespace that has data keeps working, even if it is no longer
+ * allowed, or if the API server is unreachable.
  *
  * @param readers runs reads that wait for the state
  */
@@ -43,7 +43,10 @@ record NamespaceGuard(Replica replica, AccessAuthority authority, Executor reade
                                 .thenApply(has -> has ? NOT_NEW : decision));
     }
 
-    /** The exceptions act only on what exists, and their callers must learn that it does not. */
+    /**
+     * Whether the request could create data. Deletions, changes of members and evidence act only on existing data, and
+     * their callers must get "not found" rather than "forbidden".
+     */
     private static boolean mayAddData(ResourceAttributes wanted) {
         boolean changesMember =
                 wanted.verb().equals("update") && wanted.resource().equals("members");

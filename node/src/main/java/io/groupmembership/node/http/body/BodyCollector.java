@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The body of one request. It is collected as sent, with or without a declared length, up to a size and within a total
- * time, however slowly it arrives. It has room in a quota until the request is answered.
+ * Reads the body of one request into memory, with or without a declared length. It limits the body's size and the total
+ * time, however slowly the bytes arrive. The memory is charged to a quota until the request is answered.
  */
 public final class BodyCollector {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -30,13 +30,13 @@ public final class BodyCollector {
     public static final Set<HttpMethod> METHODS_WITH_BODY =
             Set.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.PATCH);
 
-    /** These are never refused. They count as part of their connection. */
+    /** Bodies up to this size are never refused. They count as part of their connection. */
     private static final int TINY_BYTES = 512;
 
-    /** Larger ones must leave a fifth of the quota to these. */
+    /** A fifth of the quota is reserved for bodies up to this size. */
     private static final int SMALL_BYTES = 16 * 1024;
 
-    /** The body of a POST is JSON, which also becomes objects and a command. */
+    /** A POST is charged this many times its size, because its JSON also becomes objects and then a command. */
     private static final int COPIES_OF_JSON = 3;
 
     private static final String KEY = "gm.body";
@@ -79,7 +79,7 @@ public final class BodyCollector {
             return;
         }
         if (!METHODS_WITH_BODY.contains(http.request().method())) {
-            // a stream would hold the room for as long as it lives
+            // a stream would hold the reservation for as long as it lives
             http.next();
             return;
         }
@@ -185,7 +185,7 @@ public final class BodyCollector {
         }
     }
 
-    /** A refused request may go on arriving for long, and keeps this object alive. */
+    /** Frees the memory. A refused request may keep arriving for a long time, and keeps this object reachable. */
     private void end() {
         ended = true;
         if (!http.request().isEnded()) {

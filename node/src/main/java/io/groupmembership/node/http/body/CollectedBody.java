@@ -6,11 +6,11 @@ import io.groupmembership.node.http.request.StrictJson;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Locale;
 
-/** The body of a request, collected and limited in size by {@link RequestGate}. */
+/** Gives resources the request body that {@link BodyCollector} has read into memory. */
 public final class CollectedBody {
     private CollectedBody() {}
 
-    /** Not a copy: callers must not change it. */
+    /** Returns the body itself, not a copy, so callers must not change it. */
     public static byte[] bytes(RoutingContext http) {
         return BodyCollector.bytes(http);
     }

@@ -41,17 +41,19 @@ import java.util.function.Consumer;
  */
 @Singleton
 public final class ConnectionLimiter {
-    /** Above the limit for streams, so that a client over that limit gets an answer that says so. */
+    /** This is above the limit for streams, so that a client over that limit gets a response that says so. */
     private static final int MAX_CLIENT_CONNECTIONS = 24_000;
 
     private static final int MAX_WAITING_HANDSHAKES = 2_048;
     private static final int MAX_ADMIN_CONNECTIONS = 128;
     private static final long ADMIN_QUOTA_BYTES = 3L << 20;
 
-    /** A younger connection may be about to send its request. */
+    /**
+     * A connection is closed only if it has been idle for this long. Before that, its request may be about to arrive.
+     */
     private static final Duration MIN_IDLE_TIME = Duration.ofSeconds(1);
 
-    /** Finding idle connections visits all, so it is done rarely, and closes many. */
+    /** A scan for idle connections visits all connections, so it runs rarely and closes many at once. */
     private static final Duration IDLE_SCAN_INTERVAL = Duration.ofMillis(100);
 
     private final SlowClients slowClients;
@@ -79,7 +81,7 @@ public final class ConnectionLimiter {
                 : Optional.empty();
     }
 
-    /** Sets what tells that the node is late with its own lease. It must not wait. */
+    /** Sets the check of whether the node is late in renewing its own lease. The check must not block. */
     public void setRenewalCheck(BooleanSupplier isLate) {
         isRenewalLate = isLate;
     }
@@ -150,7 +152,11 @@ public final class ConnectionLimiter {
             }
         }
 
-        /** @param hello what the gate has read */
+        /**
+         * Admits a connection and passes it to Vert.x.
+         *
+         * @param hello the bytes that the handshake gate has already read
+         */
         private CompletableFuture<?> accept(ChannelHandlerContext listener, Channel channel, byte[] hello) {
             Optional<ConnectionMeter> connection =
                     listener.channel().isOpen() ? admit(port, channel) : Optional.empty();
@@ -183,7 +189,7 @@ public final class ConnectionLimiter {
         }
     }
 
-    /** The connections of one port, and the bytes of each. Thread-safe. */
+    /** Tracks the connections of one port, and the bytes charged to each. Thread-safe. */
     static final class PortBudget {
         private final int maxConnections;
         private final Quota quota;
@@ -202,7 +208,10 @@ public final class ConnectionLimiter {
             return charged.size() < maxConnections && take(connection, 0, bytes);
         }
 
-        /** False if the connection must be closed. */
+        /**
+         * Updates the bytes charged to a connection. Returns false if they don't fit, and the connection must be
+         * closed.
+         */
         synchronized boolean charge(ConnectionMeter connection, long bytes) {
             Long before = charged.get(connection);
             return before == null || take(connection, before, bytes);

@@ -18,18 +18,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Estimates the heap that one connection needs, and takes it from the budget of its port. Vert.x limits each head, but
- * neither their sum nor the number of pipelined requests. A connection that finds no room is closed.
+ * Estimates the heap that one connection uses, and charges it to the budget of its port. A connection that exceeds the
+ * budget is closed. Vert.x limits each request head (the request line and the headers), but neither the sum of all
+ * heads nor the number of pipelined requests.
  */
 public final class ConnectionMeter extends ChannelDuplexHandler {
-    /** Measured with a stream, which has all the objects of a request in progress. */
+    /**
+     * The base cost of a connection. It was measured with a stream, which holds all objects of a request in progress.
+     */
     private static final int PLAIN_BYTES = 8 * 1024;
 
     private static final int TLS_BYTES = 13 * 1024;
 
     private static final int HEADER_BYTES = 96;
 
-    /** A head that is still arriving can't be inspected, and may consist of the shortest headers. */
+    /**
+     * The worst case for a head that is still arriving: it can't be inspected, and may consist of many tiny headers.
+     */
     private static final int BYTES_PER_ARRIVING_BYTE = HEADER_BYTES / 4;
 
     /** Vert.x reads about this much of the body of a request that waits for an earlier one. */
@@ -41,7 +46,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
     private final ConnectionLimiter.PortBudget port;
     private final boolean encrypted;
 
-    /** The decoder's buffer keeps its size, so the largest head counts. */
+    /** The size of the largest head so far, because the decoder's buffer never shrinks. */
     private long headBytes;
 
     private long arrivingBytes;
@@ -73,7 +78,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 
-    /** Call on the connection's loop, once Vert.x has added TLS. */
+    /** Adds the handlers to the pipeline. Call this on the connection's event loop, after Vert.x has added TLS. */
     void install(SlowClients slowClients) {
         ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
         for (var handler : List.of(new OutboundQueue(channel, slowClients, encrypted), new InboundByteCounter())) {
@@ -85,7 +90,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
         }
     }
 
-    /** Sees the bytes before the decoder does. */
+    /** Counts incoming bytes before the HTTP decoder buffers them. */
     private final class InboundByteCounter extends ChannelInboundHandlerAdapter {
         private boolean begun;
 
@@ -155,7 +160,10 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
         return channel;
     }
 
-    /** How long it has been idle, has been sending a head, or has had pipelined requests; otherwise 0. */
+    /**
+     * Returns how long the connection has been idle, sending a head, or pipelining requests, and otherwise 0. A full
+     * port closes the connections with the largest values first.
+     */
     long expendableNanos(long nowNanos) {
         return unanswered != 1 && channel.isRegistered() ? nowNanos - quietSinceNanos : 0;
     }

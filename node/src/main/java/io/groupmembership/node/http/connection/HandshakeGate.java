@@ -24,9 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds new TLS connections until the {@link HandshakeQueue} lets them begin. It has a thread of its own, which reads
- * their first bytes. So a client that is silent, slow or gone costs no handshake, and nothing here waits for a client.
- * The thread also tells when the node lacks processor time: it then wakes up late.
+ * Delays new TLS connections until the {@link HandshakeQueue} lets their handshakes start.
+ *
+ * <p>Its own thread reads each ClientHello first, without blocking, so a client that is silent, slow or gone costs no
+ * handshake. The thread also detects that the node is short of CPU, because it then wakes up late.
  */
 final class HandshakeGate implements AutoCloseable {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -37,7 +38,7 @@ final class HandshakeGate implements AutoCloseable {
     /** Without connections, the thread stops ticking after this time. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** An agent's ClientHello is smaller. The socket keeps the rest of a larger one. */
+    /** The size of the buffer for a ClientHello. An agent's fits; the rest of a larger one stays in the socket. */
     private static final int HELLO_BYTES = 2 * 1024;
 
     /** The header of a record has its type, a version and its length. */
@@ -47,7 +48,9 @@ final class HandshakeGate implements AutoCloseable {
 
     /** Begins the handshake of a connection. */
     interface HandshakeStarter {
-        /** Must not wait. Completes when the node has processed these bytes, or has closed the connection. */
+        /**
+         * Starts the handshake without blocking. Completes when these bytes are processed, or the connection is closed.
+         */
         CompletableFuture<?> start(byte[] hello);
     }
 
@@ -90,8 +93,10 @@ final class HandshakeGate implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param capacity if more connections wait, an old one is closed
-     * @param isRenewalLate whether the node is late with its own lease; must not wait
+     * Starts the gate's thread.
+     *
+     * @param capacity how many connections may wait; beyond that, an old one is closed
+     * @param isRenewalLate whether the node is late in renewing its own lease; it must not block
      */
     HandshakeGate(int capacity, BooleanSupplier isRenewalLate) throws IOException {
         this.isRenewalLate = isRenewalLate;
@@ -100,7 +105,11 @@ final class HandshakeGate implements AutoCloseable {
         Thread.ofPlatform().name("handshake-gate").daemon().start(this::run);
     }
 
-    /** @param channel accepted, and not registered with an event loop */
+    /**
+     * Makes a connection wait for its turn.
+     *
+     * @param channel an accepted channel that is not registered with an event loop yet
+     */
     void enqueue(Channel channel, HandshakeStarter starter) {
         if (!arrivals.offer(new PendingConnection(channel, starter))) {
             channel.unsafe().closeForcibly();
@@ -136,7 +145,7 @@ final class HandshakeGate implements AutoCloseable {
             }
             List.copyOf(byAge).forEach(this::drop);
         } catch (IOException e) {
-            // this ends the node, which could accept no client any more
+            // this ends the node, which could no longer accept any client
             throw new UncheckedIOException(e);
         }
     }

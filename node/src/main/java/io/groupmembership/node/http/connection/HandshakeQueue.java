@@ -10,18 +10,18 @@ import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which of the waiting TLS handshakes begins next. Pure, and not thread-safe.
+ * Decides which of the waiting TLS handshakes starts next. Pure, and not thread-safe.
  *
  * <ol>
- *   <li>Newcomers, idle members and all other clients have a line each, and the lines take turns. So a leader or an
+ *   <li>Joining agents, idle members and all other clients have one queue each, served round robin. So a leader or an
  *       administrator does not wait behind a crowd of agents.
- *   <li>In a line the newest comes first, because its client has the most time left.
- *   <li>While the node has processor time to spare, a window of handshakes runs at once. It grows as long as that lasts.
- *   <li>If the node was kept waiting for a processor, the window closes for a moment, and then begins again at one.
- *   <li>Each line may always begin one for each 100 ms of processor time that the node uses, and can save up a few.
- *       It begins at least one a second, so no other load keeps it out for good.
- *   <li>But while the node is late with its own lease, that allowance is one in five seconds for newcomers and for idle
- *       members. What they go on to ask would cost the processor time that the lease needs.
+ *   <li>Within a queue the newest comes first, because its client is furthest from timing out.
+ *   <li>While the node has CPU to spare, a window of handshakes runs concurrently, and the window keeps growing.
+ *   <li>If the node had to wait for a CPU, the window closes for a moment, and then restarts at one.
+ *   <li>Regardless of the window, each queue earns one handshake for each 100 ms of CPU time that the node uses, and
+ *       can save up a few. It gets at least one a second, so other load can't starve it.
+ *   <li>While the node is late in renewing its own lease, joining agents and idle members get only one such handshake
+ *       in five seconds. Their requests would take the CPU time that the renewal needs.
  * </ol>
  */
 final class HandshakeQueue<T> {
@@ -59,7 +59,7 @@ final class HandshakeQueue<T> {
         roundRobin.forEach(queue -> queue.waiting.remove(connection));
     }
 
-    /** The one to give up if too many wait: the oldest of the longest line. */
+    /** Returns the connection to drop if too many are waiting. */
     T oldestOfLongestQueue() {
         return Collections.max(roundRobin, Comparator.comparingInt(queue -> queue.waiting.size()))
                 .waiting
@@ -70,13 +70,15 @@ final class HandshakeQueue<T> {
         return newcomers.waiting.size() + idle.waiting.size() + others.waiting.size();
     }
 
-    /** A thread of the node has just had to wait for a processor. */
+    /** Closes the window, because a thread of the node has just had to wait for a CPU. */
     void onCpuStarved(long nowNanos) {
         window = 1;
         opensNanos = nowNanos + CLOSED_NANOS;
     }
 
     /**
+     * Removes and returns the connection whose handshake may start now, if there is one.
+     *
      * @param running the handshakes that have begun, and whose first message the node has not answered yet
      * @param cpuNanos the processor time that the node has used so far
      * @param isRenewalLate whether the node is late with its own lease
@@ -100,7 +102,7 @@ final class HandshakeQueue<T> {
         return Optional.empty();
     }
 
-    /** The node has run for a while without waiting for a processor. */
+    /** Widens the window, because the node has run for a while without waiting for a CPU. */
     void onCpuAvailable(long nowNanos) {
         window = nowNanos - opensNanos >= 0 ? Math.min(window + 1, MAX_WINDOW) : window;
     }

@@ -15,10 +15,10 @@ import io.netty.channel.CoalescingBufferQueue;
  * Between slices, other connections get their turn. Used only on the connection's event loop.
  */
 final class OutboundQueue extends ChannelDuplexHandler {
-    /** One record of TLS. */
+    /** A slice is one TLS record. */
     private static final int SLICE_BYTES = 16 * 1024;
 
-    /** The objects around each buffer. */
+    /** The estimated overhead of the objects around each queued buffer. */
     private static final int WRITE_BYTES = 256;
 
     private final Channel channel;
@@ -54,7 +54,7 @@ final class OutboundQueue extends ChannelDuplexHandler {
         }));
     }
 
-    /** The socket needs this copy anyway, and the heap is free at once. */
+    /** Copies heap bytes to direct memory. The socket needs that copy anyway, and making it now frees the heap. */
     private ByteBuf direct(ByteBuf bytes) {
         if (bytes.isDirect()) {
             return bytes;
@@ -107,7 +107,7 @@ final class OutboundQueue extends ChannelDuplexHandler {
         progressed = false;
     }
 
-    /** Closing fails the slice that is under way, and that fails the rest. This is for what was never flushed. */
+    /** Fails the writes that were never flushed. All others fail together with the slice in flight. */
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         context.fireChannelInactive();

@@ -4,7 +4,10 @@ import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.vertx.core.http.HttpServerOptions;
 import jakarta.inject.Singleton;
 
-/** A node has no WebSockets. By default, every request and answer would still pass the handler for their compression. */
+/**
+ * Turns off WebSocket compression. A node has no WebSockets, but by default every request and response would still pass
+ * through that handler.
+ */
 @Singleton
 class WebSocketCompressionDisabler implements HttpServerOptionsCustomizer {
     @Override

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * One answer's reference to bytes that other answers may share. It is released once: when the bytes are written, or
- * when the answer has failed.
+ * One response's reference to encoded bytes that other responses may share. It is released exactly once: when the bytes
+ * are written, or when the response has failed.
  */
 public final class EncodedBody {
     private enum State {
@@ -24,12 +24,12 @@ public final class EncodedBody {
         this.bytes = bytes;
     }
 
-    /** Bytes on the heap, which the connection copies. */
+    /** Wraps bytes on the heap, which the connection will copy. */
     public static EncodedBody of(Buffer bytes) {
         return new EncodedBody(new RefCountedBytes(bytes, _ -> {}));
     }
 
-    /** A body with the same bytes for another answer. Call it before this one is written or released. */
+    /** Returns a new reference to the same bytes. Call this before this body is written or released. */
     public EncodedBody retainedDuplicate() {
         if (!bytes.retain()) {
             throw new IllegalStateException("the bytes are released");

@@ -23,9 +23,12 @@ public record HttpMemory(
     }
 
     /**
-     * Connections get 3/16 of the heap from 512 MiB to 1 GiB, and 1/16 of the rest: the node's reserve for everything
-     * but the state grows more slowly from there on. A smaller heap changes nothing, because the largest body must fit.
-     * The views of all groups are one answer, so answers grow with the direct memory, which by default equals the heap.
+     * Sizes the quotas. Connections get a fixed amount, plus 3/16 of the heap between 512 MiB and 1 GiB, plus 1/16 of
+     * the heap above that, where the node's reserve for everything but the state grows more slowly. A smaller heap does
+     * not shrink them, because the largest body must fit.
+     *
+     * <p>The views of all groups are sent as one answer, so the quota for answers grows with the direct memory, which
+     * by default equals the heap.
      */
     public static HttpMemory of(long heapBytes, long directBytes) {
         long connections = 52 * MIB

@@ -2,7 +2,7 @@ package io.groupmembership.node.http.memory;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An amount that many users share, usually of bytes. Nobody waits for it. Thread-safe. */
+/** A limited amount, usually of bytes, that many users share. Acquiring it never blocks. Thread-safe. */
 public final class Quota {
     private final long limit;
     private final AtomicLong used = new AtomicLong();
@@ -11,12 +11,12 @@ public final class Quota {
         this.limit = limit;
     }
 
-    /** Takes all of the amount, or nothing. A negative amount is given back. */
+    /** Acquires the whole amount, or nothing. A negative amount is released. */
     public boolean tryAcquire(long amount) {
         return tryAcquire(amount, 0);
     }
 
-    /** @param reserve how much must be left for others */
+    /** Acquires the amount only if at least {@code reserve} is left for others. */
     public boolean tryAcquire(long amount, long reserve) {
         long max = amount <= 0 ? Long.MAX_VALUE : limit - reserve - amount;
         return used.getAndUpdate(now -> now <= max ? now + amount : now) <= max;

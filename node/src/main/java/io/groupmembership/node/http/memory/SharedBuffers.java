@@ -16,16 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Large answers and events, outside the heap and within one quota. Equal ones that are being sent at the same time are
- * one buffer, which counts once. If there is no room, the clients that have stopped reading are disconnected, so that
- * the next attempt finds some. Thread-safe.
+ * Allocates direct memory for large responses and events, within one quota. Equal content that is being sent to several
+ * clients shares one buffer, which counts once. If the quota is exhausted, clients that have stopped reading are
+ * disconnected, so that the next attempt succeeds. Thread-safe.
  */
 @Singleton
 public final class SharedBuffers {
-    /** These are never refused, and not worth sharing. */
+    /** Content up to this size is never refused, and is not worth sharing. */
     public static final int SMALL_BYTES = 2 * 1024;
 
-    /** Larger ones must leave an eighth of the quota to these. */
+    /** An eighth of the quota is reserved for content up to this size. */
     private static final int MEDIUM_BYTES = 64 * 1024;
 
     private static final int FIRST_PART_BYTES = 16 * 1024;
@@ -46,14 +46,18 @@ public final class SharedBuffers {
         return ALLOCATOR.equals(bytes.alloc());
     }
 
-    /** @param key equal keys mean equal bytes */
+    /**
+     * Returns a new reference to the key's buffer, if that is still in use.
+     *
+     * @param key equal keys mean equal bytes
+     */
     public Optional<EncodedBody> find(Object key) {
         RefCountedBytes known = inUse.get(key);
         return known != null && known.retain() ? Optional.of(new EncodedBody(known)) : Optional.empty();
     }
 
     /**
-     * The buffer of this key, or else a copy of the bytes.
+     * Returns the existing buffer for this key, or else copies the bytes into a new one.
      *
      * @throws OverloadedException if there is no room
      */
@@ -69,7 +73,7 @@ public final class SharedBuffers {
     }
 
     /**
-     * Takes room while the content is written, because its size is not known before.
+     * Writes content of unknown size into a new buffer, and acquires quota as it grows.
      *
      * @throws OverloadedException if there is no room
      */

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * The connections whose sockets take no more bytes for now. If their bytes exceed the quota, those that have taken
- * nothing for the longest time are closed. So nobody waits for a client that has stopped reading. Thread-safe.
+ * Tracks the connections that have unsent bytes because their sockets are full. If those bytes exceed the quota, the
+ * connections that have been stalled longest are closed. So nobody waits for a client that has stopped reading.
+ * Thread-safe.
  */
 @Singleton
 public final class SlowClients {
@@ -20,7 +21,7 @@ public final class SlowClients {
 
     private final Quota quota;
 
-    /** The one that has waited longest comes first. */
+    /** The connection that has been stalled longest comes first. */
     private final SequencedMap<Channel, UnsentBytes> backlogs = new LinkedHashMap<>();
 
     SlowClients(HttpMemory memory) {
@@ -28,6 +29,8 @@ public final class SlowClients {
     }
 
     /**
+     * Records a connection's unsent bytes. If they don't fit, this closes connections, possibly this one.
+     *
      * @param bytes what only this connection holds
      * @param holdsShared whether it also holds some of {@link SharedBuffers}
      * @param progressed whether its socket has taken bytes since the last call
@@ -54,7 +57,7 @@ public final class SlowClients {
         }
     }
 
-    /** Closes all that hold shared buffers and have stalled. The buffers are free a moment later. */
+    /** Closes the stalled connections that hold shared buffers. The buffers are freed a moment later. */
     synchronized void closeStalled() {
         long nowNanos = System.nanoTime();
         backlogs.entrySet().stream()

@@ -3,7 +3,7 @@ package io.groupmembership.node.http.problem;
 import io.groupmembership.protocol.api.Problem;
 import java.util.Map;
 
-/** Answers a request with a problem. {@link Problems} has all of them. */
+/** An exception that becomes a problem response (RFC 9457). {@link Problems} creates all instances. */
 public final class ProblemException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.jboss.logging.Logger;
 
-/** Maps failures to problems. Unexpected ones are logged, and their details are hidden from the client. */
+/** Maps exceptions to problem responses. Unexpected ones are logged, and their details are hidden from the client. */
 public final class ProblemMapper {
     private static final Logger LOG = Logger.getLogger(ProblemMapper.class);
 
@@ -30,7 +30,7 @@ public final class ProblemMapper {
             case OverloadedException e -> Problems.overloaded(message(e));
             case ClusterFullException e -> Problems.full("cluster-full", message(e));
             case FormatLevelException e when e.isUndecided() -> Problems.unavailable(message(e));
-            // also for a hold: released callers know this code, and try again later
+            // also if a node holds the format level: released clients know this code, and retry later
             case FormatLevelException e -> Problems.conflict("older-node", message(e));
             case RefusedException e -> Problems.conflict("refused", message(e));
             case RejectedExecutionException e -> Problems.shuttingDown();

@@ -6,11 +6,14 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The problems that this API answers with (RFC 9457). A code's meaning never changes; the wording of a detail may. */
+/**
+ * Creates the error responses of this API, called problems (RFC 9457). The meaning of a code never changes; the wording
+ * of a detail may.
+ */
 public final class Problems {
     public static final String MEDIA_TYPE = "application/problem+json";
 
-    /** For requests that are refused only for the moment. */
+    /** The header of refusals that are only temporary. */
     private static final Map<String, String> RETRY_SOON = Map.of("Retry-After", "1");
 
     private Problems() {}

@@ -18,7 +18,7 @@ public final class PathValidation {
 
     private PathValidation() {}
 
-    /** What is wrong with a path as sent, without the query; a phrase that follows "the path". */
+    /** Returns what is wrong with a raw path (without its query), as a phrase that follows "the path". */
     public static Optional<String> problem(String sent) {
         String path = sent.indexOf('%') < 0 ? sent : withSlashesOfKey(sent);
         int length = path.length();
@@ -77,7 +77,9 @@ public final class PathValidation {
         return (dots == 1 || dots == 2) && (end == path.length() || path.charAt(end) == '/');
     }
 
-    /** The value of a hexadecimal digit; for other characters, so negative that a code with one is negative. */
+    /**
+     * Returns the value of a hexadecimal digit, or else a number so negative that the whole escape becomes negative.
+     */
     private static int hex(char c) {
         int digit = Character.digit(c, 16);
         return digit < 0 ? -1_000 : digit;

@@ -18,7 +18,7 @@ public final class QueryParameters {
         return values.stream().findFirst();
     }
 
-    /** Costs nothing if the request has no query. */
+    /** Whether the parameter is present. Nothing is parsed if the request has no query. */
     public static boolean has(RoutingContext http, String name) {
         return http.request().query() != null && http.queryParams().contains(name);
     }

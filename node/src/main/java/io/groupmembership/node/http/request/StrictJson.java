@@ -34,7 +34,10 @@ public final class StrictJson {
     private static final int MAX_TEXT_CHARACTERS = 64 * 1024;
     private static final int MAX_DIGITS = 32;
 
-    /** Enough to release all shards of a group. Without a limit, a body of "{}," would grow twentyfold when parsed. */
+    /**
+     * The limit on JSON tokens, which is enough to release all shards of a group. Without it, a body full of "{},"
+     * would grow twentyfold when parsed.
+     */
     private static final int MAX_TOKENS = 6 * Limits.SHARDS + 64;
 
     /** The source location that the parser appends to its messages. */

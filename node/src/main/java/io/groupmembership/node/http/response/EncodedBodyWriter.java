@@ -13,7 +13,7 @@ import org.jboss.resteasy.reactive.server.spi.ResteasyReactiveResourceInfo;
 import org.jboss.resteasy.reactive.server.spi.ServerMessageBodyWriter;
 import org.jboss.resteasy.reactive.server.spi.ServerRequestContext;
 
-/** Answers with an {@link EncodedBody}, without a copy, and releases it when the answer has ended. */
+/** Lets resources return an {@link EncodedBody}. It is sent without a copy, and released afterwards. */
 @Provider
 public final class EncodedBodyWriter implements ServerMessageBodyWriter<EncodedBody> {
     @Override

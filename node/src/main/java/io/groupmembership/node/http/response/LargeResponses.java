@@ -8,7 +8,7 @@ import jakarta.ws.rs.core.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Sends bodies that several answers may share. */
+/** Builds JSON responses from an {@link EncodedBody}, which several responses may share. */
 public final class LargeResponses {
     private LargeResponses() {}
 

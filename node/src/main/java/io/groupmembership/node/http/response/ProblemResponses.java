@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 
-/** Sends problems, from resources and from other routes. */
+/** Turns failures into problem responses (RFC 9457), for both REST resources and plain Vert.x routes. */
 public final class ProblemResponses {
     private static final Pattern VALUE_PATH = Pattern.compile("/v1/namespaces/[^/]+/kv/.+");
 
@@ -68,7 +68,7 @@ public final class ProblemResponses {
         }
     }
 
-    /** The limit for values is smaller than for other bodies. */
+    /** Whether the body is the value of a key, which has a smaller limit than other bodies. */
     private static boolean isValue(RoutingContext http) {
         return VALUE_PATH.matcher(String.valueOf(http.request().path())).matches();
     }

@@ -2,13 +2,14 @@ package io.groupmembership.node.http.response;
 
 import io.vertx.ext.web.RoutingContext;
 
-/** Cleans up after requests. */
+/** Runs cleanup actions when a response is over, however it ends. */
 public final class ResponseCleanup {
     private ResponseCleanup() {}
 
     /**
-     * Runs an action once, when the answer has ended or the connection is closed. An end handler alone never runs if the
-     * client has left already, as it may while its rights are checked. Call on the request's loop.
+     * Runs an action once, when the response has ended or the connection is closed. A plain end handler would never run
+     * if the client has already disconnected, for example while its rights were checked. Call this on the request's
+     * event loop.
      */
     public static void onEnd(RoutingContext http, Runnable action) {
         if (http.response().closed() || http.response().ended()) {
