@@ -96,10 +96,19 @@ public class LimitsResource {
         Command.PutLimits put =
                 new Command.PutLimits(whole, LimitValidation.settings(CollectedBody.json(http, NamespaceLimits.class)));
         String requestId = RequestId.of(http);
-        return writes.propose(http, List.of("limits"), digest -> digest.add(put.toString()), put)
+        return writes.propose(http, List.of("limits"), digest -> digest.add(fingerprintText(put)), put)
                 .thenAccept(Refusals::requireAccepted)
                 .thenRun(() -> LOG.info("request {} has set limits: {}", requestId, words(put.settings())))
                 .thenCompose(_ -> reads.readLatest(state -> new NamespaceUsageReader(state).limits()));
+    }
+
+    /** Returns the text that is hashed for the idempotency key. It must be the same on nodes of all releases. */
+    static String fingerprintText(Command.PutLimits put) {
+        List<String> settings = put.settings().stream()
+                .map(one -> "LimitSetting[namespace=%s, limit=%s, max=%s]"
+                        .formatted(one.namespace(), one.limit(), one.max()))
+                .toList();
+        return "PutLimits[whole=" + put.replacesAll() + ", settings=" + settings + "]";
     }
 
     /**

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes the parts of a request for its idempotency key. Each value is prefixed with its length, so that two different
  * sequences never give the same input.
+ *
+ * <p>Nodes of all releases must compute the same hash. Some callers add the {@code toString()} of a command, an
+ * amendment or a condition, so those records and their components must keep their names.
  */
 public final class RequestDigest {
     private final MessageDigest sha256;
