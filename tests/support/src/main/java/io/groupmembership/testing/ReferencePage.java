@@ -96,6 +96,11 @@ public final class ReferencePage {
 
     /** Fails unless the file has this text. With the variable WRITE_REFERENCE, it writes the file instead. */
     public void check(Path file) throws IOException {
+        check(file, text);
+    }
+
+    /** Like {@link #check(Path)}, for a generated file that is not a page. */
+    public static void check(Path file, CharSequence text) throws IOException {
         // not a property: gm test passes on only gm.*, and a node refuses those that it does not know
         if (System.getenv("WRITE_REFERENCE") != null) {
             Files.writeString(file, text);

@@ -15,11 +15,11 @@ public record Changes(String now, List<Change> changes) {
      * The difference between a view and the previous one, as counts.
      *
      * @param at by the clock of the node that led then (RFC 3339, UTC); null if the answering node does not know it
-     * @param leader the new view's leader, null if there is none
+     * @param leader the member that leads in the new view; null if none does
      * @param joined the number of members that joined
-     * @param left the number of members that left, by reason
+     * @param left how many left, by reason: left, crashed, evicted, replaced
      * @param members up to three memberIds: of members that left, else of those that joined, else of those that changed
-     * @param summary what happened, for people; absent from older nodes
+     * @param summary what happened, for people. The wording may change; null from older nodes
      */
     public record Change(
             String namespace,

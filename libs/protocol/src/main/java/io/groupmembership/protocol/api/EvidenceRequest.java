@@ -21,9 +21,9 @@ public record EvidenceRequest(
     /**
      * A member whose process has ended, as its kubelet reported.
      *
-     * @param incarnation the incarnation of that process
-     * @param failed true if it crashed, false if it ended normally
-     * @param detail what was reported, for people
+     * @param incarnation the one whose process has ended; any other under this memberId stays
+     * @param failed true if it crashed (reason crashed), false if it ended normally (reason left)
+     * @param detail what was reported, at most 64 characters
      */
     public record Ended(
             @Nullable String memberId,

@@ -13,10 +13,10 @@ public record GroupProblems(int total, List<GroupProblem> problems) {
     /**
      * A group has at most one problem with its lead, and one with its shards.
      *
-     * @param work {@link #LEAD} or {@link #SHARDS}
-     * @param severity {@link #CRITICAL}, {@link #WARNING} or {@link #INFO}
+     * @param work lead or shards
+     * @param severity critical if work is not being done; otherwise warning or info
      * @param reason one word in CamelCase; later releases may add others
-     * @param incarnation of the member that has the problem, if there is one
+     * @param incarnation the incarnation of the member that has the problem, if there is one
      * @param since RFC 3339, UTC
      */
     public record GroupProblem(

@@ -8,7 +8,7 @@ public record Groups(List<Group> groups) {
     /**
      * One group: its view number, its number of members, its leader, and the time of its last change (RFC 3339, UTC).
      *
-     * @param shards without their owners; null if the group has none
+     * @param shards the group's shards without their owners; null if it has none
      */
     public record Group(
             String namespace,

@@ -6,16 +6,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to join a group.
  *
- * @param memberId the name of the member in its group
- * @param address the application's address, host:port
- * @param heartbeat udp, tcp or http; tcp if absent
- * @param heartbeatAddress where heartbeats are sent, the address if absent; for http a path may follow the port
- * @param instance a UUID that an agent generates at each start of its process; absent without an agent
+ * @param memberId the member's name in its group: at most 253 ASCII letters, digits, '.', '_' and '-'
+ * @param address the application's address: host:port, an IPv6 address in brackets
+ * @param heartbeat udp (answered by an agent), tcp (accepting a connection is the answer) or http (a GET is answered
+ *     with 200 to 399); tcp if absent
+ * @param heartbeatAddress where heartbeats are sent, {@code address} if absent; with http a path may follow the port
+ * @param instance a UUID that an agent generates at each start of its process; required with udp, and null without an
+ *     agent
  * @param replaces the current incarnation under this memberId, which the joiner replaces
- * @param metadata the application's data for others, at most 4 KiB
- * @param keep whether it rejoins when it answers again after a removal; only without an agent
- * @param ready false if it joins as not ready, and so can't lead until it is reported ready
- * @param standby whether it joins as not ready, but may lead all the same; only with the heartbeat mode udp
+ * @param metadata the application's data for others: at most 64 entries, and 4 KiB of keys and values in UTF-8; keys
+ *     are printable ASCII
+ * @param keep only without an agent: whether the member rejoins when it answers again after a removal, until it leaves
+ * @param ready false: it joins as not ready, and can't lead until it is reported ready
+ * @param standby only with {@code udp}: it joins as not ready, but may lead all the same
  */
 public record JoinRequest(
         @Nullable String memberId,

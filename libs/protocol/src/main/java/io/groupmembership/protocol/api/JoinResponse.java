@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer to a join.
  *
- * @param incarnation the number of this membership, larger than that of every earlier join in the cluster
+ * @param incarnation the number of this membership, larger than that of every earlier join in the cluster. A leader's
+ *     fencing token may be larger
  * @param view the first view with this incarnation of the member
- * @param monitor the node that monitors the member
+ * @param monitor the node that monitors the member; empty if no node is live
  */
 public record JoinResponse(
         String namespace,
@@ -35,7 +36,7 @@ public record JoinResponse(
      *
      * @param mode udp, tcp or http
      * @param keyId the cluster's secret that the key is derived from, 1 to 65535; null for tcp and http
-     * @param key 32 bytes in Base64, which seal every datagram of this incarnation; null for tcp and http
+     * @param key the HMAC key for every datagram of this incarnation, 32 bytes in Base64; null for tcp and http
      */
     public record Heartbeat(
             String mode, @Nullable Integer keyId, @Nullable String key) {

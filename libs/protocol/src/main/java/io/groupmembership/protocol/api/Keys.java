@@ -17,9 +17,10 @@ public record Keys(String namespace, List<Key> keys, boolean more) {
     /**
      * One key. If values were asked for, it has either {@code value} or {@code valueBase64}.
      *
-     * @param bytes the size of its value
-     * @param value if it is text: UTF-8 without control characters, except tabs and line breaks
-     * @param valueBase64 if it is not
+     * @param bytes the size of the value
+     * @param value the value, if it was requested and is text: UTF-8 without control characters, except tabs and line
+     *     breaks
+     * @param valueBase64 the value in Base64, if it was requested and is not such text
      */
     public record Key(
             String key,

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks that a member leads its group.
  *
- * @param token if present, the request has an effect only while this token leads
+ * @param memberId the member that is to lead
+ * @param token if present, the request is refused unless this token leads
  */
 public record LeadRequest(
         @Nullable String memberId, @Nullable Long token) {}

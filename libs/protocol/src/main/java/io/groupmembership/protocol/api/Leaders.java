@@ -13,7 +13,9 @@ public record Leaders(boolean recorded, List<Term> terms) {
     /**
      * The time for which a member had the lead, with one token.
      *
+     * @param token the leader's fencing token
      * @param view the first view with this leader; null if it led already when the record began, at {@code since}
+     * @param since by the clock of the node that led then, RFC 3339 in UTC
      * @param end null while it leads
      */
     public record Term(
@@ -26,7 +28,7 @@ public record Leaders(boolean recorded, List<Term> terms) {
     /**
      * How a term ended.
      *
-     * @param view the first view after it
+     * @param view the first view after the term
      * @param reason left, crashed, evicted, replaced, drained, not-ready, gave-up, handed-over, recovered or restored
      * @param why the reason in words that follow the member's name, as in "was drained"
      */

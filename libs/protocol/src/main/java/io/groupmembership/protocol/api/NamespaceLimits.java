@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * stands for no limit.
  *
  * @param managed only in answers: whether they were set as a whole, and so can't be changed one by one
- * @param defaults for each namespace that does not have its own
+ * @param defaults the limits of each namespace that does not have its own
  * @param namespaces the limits of single namespaces
  */
 public record NamespaceLimits(

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes of the cluster, and which of them leads.
  *
- * @param formatLevel the level of the formats in the cluster's log, which every node must know; null from a node of an
- *     older version
+ * @param formatLevel the level of the formats in the cluster's log, which every node must know. It never falls; null
+ *     from an older node
  */
 public record Nodes(
         @Nullable String leader,
@@ -25,9 +25,9 @@ public record Nodes(
      * @param hashKey MD5 of nodeId, address and cluster name in hexadecimal: the node's key for rendezvous hashing
      * @param role leader or follower; or candidate, if that is how the answering node sees itself
      * @param live whether the node takes part in monitoring
-     * @param members how many members the node monitors
+     * @param members how many members it monitors
      * @param knownFormatLevel the highest format level that its release knows; null if it did not answer
-     * @param maxFormatLevel the level at which it holds the cluster; null if it holds none, or did not answer
+     * @param maxFormatLevel the format level at which it holds the cluster; null if it holds none, or did not answer
      */
     public record Node(
             String nodeId,

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * @param type urn:groupmembership:problem: and a short code that never changes
  * @param title the code in words
  * @param detail what was wrong this time, and what to do
- * @param field the name of the invalid field, as in {@code members[3].address}; null if there is none
+ * @param field the invalid field, header or parameter, as in {@code members[3].address}; null if there is none
  * @param incarnation the current incarnation, if a join or leave conflicts with it
- * @param requestId identifies the request in the node's log; null from an older node
+ * @param requestId identifies the request in the node's log, as in the header X-Request-Id; null from an older node
  */
 public record Problem(
         String type,

@@ -228,15 +228,15 @@ public record RaftState(
      * Why a node that has work makes no progress.
      *
      * @param part volume, disk, state-machine, leader-loop, monitor or majority
-     * @param millis for how long
-     * @param reason for people
+     * @param millis how long the stall has lasted
+     * @param reason an explanation for people
      */
     public record Stall(String part, long millis, String reason) {}
 
     /**
      * How much of a limit the cluster uses.
      *
-     * @param name one of {@link #NAMES}; a later version may add others
+     * @param name memory, disk, store, groups, shards or heartbeats; a later version may add others
      */
     public record Limit(String name, long used, long max) {
         /** Bytes of the state on the smallest heap. */

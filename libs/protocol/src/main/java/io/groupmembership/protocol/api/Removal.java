@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param monitor the node that monitored the member
  * @param committedBy the node that led when the removal was committed
  * @param removedAt by the clock of that node (RFC 3339, UTC); only for people, no rule uses it
- * @param lastAckMillisAgo how long the member had been silent, null if silence was not the reason
+ * @param lastAckMillisAgo how long the member had been silent; null if silence was not the reason
  * @param probes the attempts to reach the member before the removal
  * @param monitorHealth the monitor's own condition
  * @param kept true if the member rejoins when it answers again
- * @param command null unless the member left because its command had ended
+ * @param command how its command ended, if it left for that reason; otherwise null
  */
 public record Removal(
         String memberId,

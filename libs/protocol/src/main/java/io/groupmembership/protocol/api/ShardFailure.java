@@ -3,7 +3,7 @@ package io.groupmembership.protocol.api;
 /**
  * A shard whose work keeps failing on a member.
  *
- * @param exitCode of the last run, or {@link #NO_EXIT_CODE}
+ * @param exitCode the exit code of the last run; 0 for work that runs inside an application
  * @param avoided whether the member asks that others take the shard. It stays listed for a while after it has moved
  */
 public record ShardFailure(int shard, int exitCode, boolean avoided) {

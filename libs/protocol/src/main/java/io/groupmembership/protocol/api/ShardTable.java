@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param count 0 if the group has no shards
  * @param nextCount the count that applies once all owners have released their shards; null unless it is changing
  * @param owned how many have an owner
- * @param moving how many of these are recalled
+ * @param moving how many of the owned shards are recalled
  * @param takers how many members can get shards
  * @param least the fewest shards that a taker has
  * @param most the most shards that a taker has
  * @param problem why shards have no owner, or don't move; null if all is well
- * @param owners in join order, including takers without a shard; null if they were not requested
+ * @param owners the members and their shards, in join order, including takers without a shard; null if they were not
+ *     requested. They are a hint, and may have changed by the time a request arrives
  * @param failing names a shard whose command keeps failing, or has failed before it moved; null if there is none
  */
 public record ShardTable(

@@ -13,7 +13,7 @@ public record SilentMembers(int total, List<Silent> members) {
      * A silent member.
      *
      * @param monitor the node that gets no answer
-     * @param missed the number of consecutive missed heartbeats
+     * @param missed how many heartbeats in a row it has missed
      * @param misses how many count as a crash, by the policy of its group
      */
     public record Silent(

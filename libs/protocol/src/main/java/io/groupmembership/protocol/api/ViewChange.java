@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The difference between a view and the previous one: the data of an event of type {@code view}.
  *
+ * @param leader absent if nobody leads
  * @param amended members that were changed, as they are now; absent if there are none
- * @param summary what happened, for people, as in "b crashed; c leads"; absent from older nodes
+ * @param summary what happened, for people, as in "b crashed; c leads". The wording may change; null from older nodes
  */
 public record ViewChange(
         String namespace,

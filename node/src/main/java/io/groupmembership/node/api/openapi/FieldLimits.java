@@ -30,10 +30,19 @@ public final class FieldLimits {
     static final String ADDRESS = "^(\\[[0-9A-Fa-f:.]+\\]|[^:\\[\\]]+):[0-9]{1,5}$";
     static final String ENTITY_TAG = "^(\\*|\"[!#-~]*\")$";
 
+    private static final Map<String, List<String>> REQUIRED = Map.of(
+            "JoinRequest", List.of("memberId", "address"),
+            "BatchJoinRequest", List.of("members"),
+            "EvidenceRequest", List.of("by", "members"),
+            "Ended", List.of("memberId", "incarnation", "failed", "detail"),
+            "LeadRequest", List.of("memberId"),
+            "Problem", List.of("type", "title", "status", "detail"));
+
     private FieldLimits() {}
 
     static void addTo(OpenAPI api) {
         Map<String, Schema> schemas = api.getComponents().getSchemas();
+        REQUIRED.forEach((name, fields) -> in(schemas, name).setRequired(fields));
         List.of(
                         "JoinRequest",
                         "AmendRequest",

@@ -139,16 +139,14 @@ public final class OpenApiCustomizer implements OASFilter {
                 .addProperty("namespace", type(SchemaType.STRING))
                 .addProperty("group", type(SchemaType.STRING))
                 .addProperty("view", type(SchemaType.INTEGER).format("int64"))
-                .addProperty("leader", type(SchemaType.STRING).description("absent if nobody leads"))
+                .addProperty("leader", type(SchemaType.STRING))
                 .addProperty(
                         "joined",
                         type(SchemaType.ARRAY).items(OASFactory.createSchema().ref("Member")))
                 .addProperty("left", type(SchemaType.ARRAY).items(left))
                 .addProperty(
                         "amended",
-                        type(SchemaType.ARRAY)
-                                .items(OASFactory.createSchema().ref("Member"))
-                                .description("members that were changed, as they are now; absent if there are none"));
+                        type(SchemaType.ARRAY).items(OASFactory.createSchema().ref("Member")));
     }
 
     private static void addStreams(OpenAPI api) {
