@@ -13,10 +13,10 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.monitor.HeartbeatDetector;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.monitor.ProbeNetworks;
+import io.groupmembership.node.plans.FailoverRunner;
 import io.groupmembership.node.plans.LeadPlannerLoop;
 import io.groupmembership.node.plans.PlannerLoop;
 import io.groupmembership.node.plans.ShardPlannerLoop;
-import io.groupmembership.node.plans.SuccessionRunner;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.recent.AvailabilityTracker;
 import io.groupmembership.node.tls.NodeTls;
@@ -58,7 +58,7 @@ public class NodeLifecycle {
     private final ProbeNetworks networks;
     private final PodSource pods;
     private final AvailabilityTracker missed;
-    private final SuccessionRunner successors;
+    private final FailoverRunner failover;
     private @Nullable HeartbeatDetector detector;
     private @Nullable LeaderLoop leaderLoop;
     private @Nullable PeerMessenger messenger;
@@ -75,14 +75,14 @@ public class NodeLifecycle {
             ProbeNetworks networks,
             PodSource pods,
             AvailabilityTracker missed,
-            SuccessionRunner successors) {
-        this.successors = successors;
+            FailoverRunner failover) {
+        this.failover = failover;
         this.networks = networks;
         this.pods = pods;
         this.missed = missed;
         this.identity = identity;
         this.raft = raft;
-        this.plans = List.of(new ShardPlannerLoop(raft, missed), new LeadPlannerLoop(raft, missed, successors));
+        this.plans = List.of(new ShardPlannerLoop(raft, missed), new LeadPlannerLoop(raft, missed, failover));
         this.timing = timing;
         this.keys = keys;
         this.tls = tls;
@@ -107,7 +107,7 @@ public class NodeLifecycle {
         String nodeId = identity.self().nodeId();
         LeaderLoop newLeaderLoop = new LeaderLoop(raft, registration(), timing, CLOCK::nanos);
         long bootId = ThisMachine.named(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
-        PeerMessenger newMessenger = new PeerMessenger(nodeId, bootId, timing, raft, newLeaderLoop, missed, successors);
+        PeerMessenger newMessenger = new PeerMessenger(nodeId, bootId, timing, raft, newLeaderLoop, missed, failover);
         leaderLoop = newLeaderLoop;
         messenger = newMessenger;
         raft.onMessage(newMessenger::onMessage);

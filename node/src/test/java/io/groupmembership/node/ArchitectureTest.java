@@ -70,6 +70,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void theHttpLayerKnowsNoEndpoints() {
+        noClasses()
+                .that()
+                .resideInAPackage(NODE + ".http..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(NODE + ".api..", NODE + ".watch..", NODE + ".admin..", NODE + ".page..")
+                .check(classes);
+    }
+
+    @Test
     void onlyReplicationKnowsRatis() {
         noClasses()
                 .that()

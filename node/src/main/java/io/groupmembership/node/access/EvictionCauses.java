@@ -44,8 +44,8 @@ public final class EvictionCauses implements StateListener {
     }
 
     /** Describes what happened to a pod, for the record of a removal. Returns empty if the member stays. */
-    public static Optional<Probe> finding(String nodeId, RunStatus fate) {
-        return switch (fate) {
+    public static Optional<Probe> finding(String nodeId, RunStatus status) {
+        return switch (status) {
             case RunStatus.Running _ -> Optional.empty();
             case RunStatus.Ended(boolean _, String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));
             case RunStatus.Superseded(String detail) -> Optional.of(new Probe(nodeId, "kubelet", detail));

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * A rate limit for each key: a token bucket that holds twice the rate per second. At most {@value #MAX_KEYS} keys are kept;
- * the key that was idle longest is dropped first, and starts again with a full bucket if it returns.
+ * A rate limit for each key: a token bucket that holds twice the rate per second. At most {@value #MAX_KEYS} keys are
+ * kept; the key that was idle longest is dropped first, and starts again with a full bucket if it returns.
  */
 public final class RateLimiter {
     static final int MAX_KEYS = 16_384;

@@ -2,7 +2,7 @@ package io.groupmembership.node.api;
 
 import io.groupmembership.node.access.Operation;
 import io.groupmembership.node.access.Operations;
-import io.groupmembership.node.api.keys.IfLeaderResource;
+import io.groupmembership.node.api.keys.FencedWritesResource;
 import io.groupmembership.node.api.keys.KeyValueResource;
 import io.groupmembership.node.api.members.MembersResource;
 import io.groupmembership.node.http.auth.AccessGrant;
@@ -45,7 +45,7 @@ class FastPathRoutes {
 
     private static final String MEMBERS = MembersResource.GROUP + "/members";
     private static final String KEY = KeyValueResource.STORE + KeyValueResource.KEY;
-    private static final String KEY_IF_LEADER = IfLeaderResource.STORE + KeyValueResource.KEY;
+    private static final String KEY_IF_LEADER = MembersResource.GROUP + FencedWritesResource.IF_LEADER;
 
     /** Quarkus labels metrics and traces with this value. Without it, each key would have a series of its own. */
     private static final String TEMPLATE = "UrlPathTemplate";
@@ -60,7 +60,7 @@ class FastPathRoutes {
 
     private record Route(String template, Call call) {}
 
-    FastPathRoutes(AccessGuard guard, MembersResource members, KeyValueResource values, IfLeaderResource ifLeader) {
+    FastPathRoutes(AccessGuard guard, MembersResource members, KeyValueResource values, FencedWritesResource fenced) {
         this.guard = guard;
         add("GET", KEY, (path, http) -> values.get(path.apply("namespace"), path.apply("key"), http));
         add("PUT", KEY, (path, http) -> values.put(path.apply("namespace"), path.apply("key"), http));
@@ -68,12 +68,12 @@ class FastPathRoutes {
         add(
                 "PUT",
                 KEY_IF_LEADER,
-                (path, http) -> ifLeader.put(
+                (path, http) -> fenced.putIfLeader(
                         path.apply("namespace"), path.apply("group"), path.apply("token"), path.apply("key"), http));
         add(
                 "DELETE",
                 KEY_IF_LEADER,
-                (path, http) -> ifLeader.delete(
+                (path, http) -> fenced.deleteIfLeader(
                         path.apply("namespace"), path.apply("group"), path.apply("token"), path.apply("key"), http));
         add("POST", MEMBERS, (path, http) -> members.join(path.apply("namespace"), path.apply("group"), http));
         add(

@@ -11,7 +11,7 @@ import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorListener;
-import io.groupmembership.node.plans.SuccessionRunner;
+import io.groupmembership.node.plans.FailoverRunner;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.recent.AvailabilityTracker;
@@ -44,7 +44,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private final RaftNode raft;
     private final LeaderLoop leaderLoop;
     private final AvailabilityTracker missed;
-    private final SuccessionRunner successors;
+    private final FailoverRunner failover;
     private final ThreadPoolExecutor sender;
     private volatile @Nullable FailureDetector detector;
 
@@ -56,8 +56,8 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             RaftNode raft,
             LeaderLoop leaderLoop,
             AvailabilityTracker missed,
-            SuccessionRunner successors) {
-        this.successors = successors;
+            FailoverRunner failover) {
+        this.failover = failover;
         this.missed = missed;
         this.nodeId = nodeId;
         this.bootId = bootId;
@@ -123,7 +123,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     public void requestProbes(List<PeerMessage.ProbeRequest> questions) {
         sendInChunks(questions, chunk -> {
             sendProbeRequests(chunk);
-            successors.run(succession -> succession.onSilent(chunk));
+            failover.run(succession -> succession.onSilent(chunk));
         });
     }
 
@@ -137,7 +137,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     public void onDisconnected(Map<PeerMessage.ProbeRequest, Availability> members) {
         FailureDetector current = detector;
         if (current != null) {
-            successors.run(succession ->
+            failover.run(succession ->
                     sendInChunks(succession.onDisconnected(members, current::onReplaceable), chunk -> {
                         sendProbeRequests(chunk);
                         chunk.forEach(one -> missed.onProbeResult(

@@ -9,6 +9,7 @@ import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.PathValidation;
 import io.groupmembership.node.http.request.RequestId;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.Limits;
@@ -109,7 +110,7 @@ public class RequestGate {
 
     private static void sendAllowedMethods(RoutingContext http) {
         Operations.CLIENT_PORT
-                .allowedMethods(AccessGuard.decoded(http.request().path()))
+                .allowedMethods(ResourceNames.decodePath(http.request().path()))
                 .ifPresentOrElse(
                         allow -> http.response()
                                 .setStatusCode(204)

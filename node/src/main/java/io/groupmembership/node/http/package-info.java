@@ -1,4 +1,4 @@
-/** What all requests have in common: limits, access, JSON and problems. */
+/** The entry point of every request to the client port. The packages below have the parts that all requests share. */
 @NullMarked
 package io.groupmembership.node.http;
 

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 
 /** Moves the lead of groups according to their members' priorities. A group without priorities has no planner. */
 public final class LeadPlannerLoop extends PlannerLoop<LeadPlanner> {
-    private final SuccessionRunner successors;
+    private final FailoverRunner failover;
 
-    public LeadPlannerLoop(RaftNode raft, AvailabilityTracker tracker, SuccessionRunner successors) {
+    public LeadPlannerLoop(RaftNode raft, AvailabilityTracker tracker, FailoverRunner failover) {
         super(raft, tracker, "lead-planner");
-        this.successors = successors;
+        this.failover = failover;
     }
 
     @Override
@@ -34,7 +34,7 @@ public final class LeadPlannerLoop extends PlannerLoop<LeadPlanner> {
         change.left().forEach(left -> tracker.onProbeResult(left.member().incarnation(), Availability.SILENT));
         List<Command> newTokens = FailoverCoordinator.newTokenCommands(change);
         if (!newTokens.isEmpty() && isLeading()) {
-            successors.run(_ -> newTokens.forEach(command -> successors.propose(command, () -> {})));
+            failover.run(_ -> newTokens.forEach(command -> failover.propose(command, () -> {})));
         }
         if (planners.containsKey(change.group())
                 || Stream.concat(change.joined().stream(), change.amended().stream())

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Runs the {@link GroupDiagnosis} of groups, and remembers since when each has had its problem. Thread-safe; it blocks. */
+/**
+ * Runs the {@link GroupDiagnosis} of groups, and remembers since when each has had its problem. Thread-safe; it blocks.
+ */
 @Singleton
 public class GroupProblemTracker {
 

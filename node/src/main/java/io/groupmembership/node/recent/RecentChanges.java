@@ -23,8 +23,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * The latest {@value #MAX_CHANGES} changes of all groups with their times. The replicated history has no times: this node
- * records them as it applies entries. For changes from a snapshot, it only knows the times of removals and of each
+ * The latest {@value #MAX_CHANGES} changes of all groups with their times. The replicated history has no times: this
+ * node records them as it applies entries. For changes from a snapshot, it only knows the times of removals and of each
  * group's newest view.
  */
 @ApplicationScoped

@@ -1,4 +1,7 @@
-/** Recent changes, and members that don't answer now. Only people read these; no decision depends on them. */
+/**
+ * What this node has observed lately, outside the replicated state: changes, unavailable members, and groups that are
+ * not working.
+ */
 @NullMarked
 package io.groupmembership.node.recent;
 

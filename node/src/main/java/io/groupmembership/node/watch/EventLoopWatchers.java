@@ -194,8 +194,8 @@ final class EventLoopWatchers {
     }
 
     /**
-     * Spreads keep-alive comments: each stream gets one every 15 seconds, and each second a fifteenth of the streams gets
-     * one.
+     * Spreads keep-alive comments: each stream gets one every 15 seconds, and each second a fifteenth of the streams
+     * gets one.
      */
     static final class KeepAlive {
         static final long TICK_MILLIS = 1_000;

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Limits the number and the heap of a node's streams. An agent can't work without its stream, so if there is no room for
- * it, the newest watchers lose theirs. Thread-safe.
+ * Limits the number and the heap of a node's streams. An agent can't work without its stream, so if there is no room
+ * for it, the newest watchers lose theirs. Thread-safe.
  */
 final class StreamLimiter {
 

@@ -31,7 +31,9 @@ import org.jboss.logmanager.formatters.PatternFormatter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of whoever asks too often, what is written down of it, and how long a right lasts that was withdrawn. */
+/**
+ * What becomes of whoever asks too often, what is written down of it, and how long a right lasts that was withdrawn.
+ */
 @QuarkusTest
 @TestProfile(RateLimitedNode.class)
 @Tag("slow")

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A node in memory with a policy: "reader-token" may read in namespace shop, "writer-token" everything there, "all-token" everything. */
+/**
+ * A node in memory with a policy: "reader-token" may read in namespace shop, "writer-token" everything there,
+ * "all-token" everything.
+ */
 public class PolicyNode extends InMemoryNode {
     /** Where the policy is. */
     static Path file() throws IOException {

@@ -18,7 +18,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.FailureDetector;
 import io.groupmembership.node.monitor.MonitorStats;
-import io.groupmembership.node.plans.SuccessionRunner;
+import io.groupmembership.node.plans.FailoverRunner;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
 import io.groupmembership.node.raft.replica.FormatLevelException;
@@ -299,7 +299,7 @@ class DetectionOnThreeNodesTest {
             nonces.set(Integer.toUnsignedLong(nodeId.hashCode()) << 20);
             AvailabilityTracker missed = new AvailabilityTracker();
             talk = new PeerMessenger(
-                    nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, missed, new SuccessionRunner(raft, missed));
+                    nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, missed, new FailoverRunner(raft, missed));
             talk.setDetector(detector);
         }
 

@@ -14,7 +14,7 @@ import io.groupmembership.node.http.auth.HeartbeatKeyAccess;
 import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.IncarnationParameters;
-import io.groupmembership.node.plans.SuccessionRunner;
+import io.groupmembership.node.plans.FailoverRunner;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -36,7 +36,7 @@ class AmendHandler {
     private final HandoverHandler handovers;
     private final LegacyHandoverHandler oldAgents;
     private final HeartbeatKeyAccess outage;
-    private final SuccessionRunner successors;
+    private final FailoverRunner failover;
 
     AmendHandler(
             StateReader reads,
@@ -44,8 +44,8 @@ class AmendHandler {
             HandoverHandler handovers,
             LegacyHandoverHandler oldAgents,
             HeartbeatKeyAccess outage,
-            SuccessionRunner successors) {
-        this.successors = successors;
+            FailoverRunner failover) {
+        this.failover = failover;
         this.outage = outage;
         this.reads = reads;
         this.writes = writes;
@@ -78,8 +78,7 @@ class AmendHandler {
         if (token != null) {
             // the older form needs one idempotency key for all retries, but that key depends on the credentials
             boolean isByHeartbeatKey = HeartbeatKeyAccess.isByHeartbeatKey(http);
-            result = successors
-                    .beforeHandover(group, incarnation.orElse(0), isByHeartbeatKey)
+            result = failover.beforeHandover(group, incarnation.orElse(0), isByHeartbeatKey)
                     .thenCompose(_ -> isByHeartbeatKey
                             ? handovers.proposeWithToken(amend, token, key)
                             : handovers.giveUp(amend, token, key));

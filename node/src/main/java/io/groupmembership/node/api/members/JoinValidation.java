@@ -77,6 +77,10 @@ final class JoinValidation {
         return spec.leadingWhenReady();
     }
 
+    static boolean joinsAsNotReady(MemberSpec spec) {
+        return spec.leadsWhenReady() || spec.standsBy();
+    }
+
     static boolean isKept(JoinRequest request) {
         return Boolean.TRUE.equals(request.keep());
     }

@@ -15,7 +15,7 @@ import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.IncarnationParameters;
 import io.groupmembership.node.http.request.InstanceIds;
 import io.groupmembership.node.http.request.QueryParameters;
-import io.groupmembership.node.plans.SuccessionRunner;
+import io.groupmembership.node.plans.FailoverRunner;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.LeaveResponse;
@@ -40,15 +40,15 @@ class LeaveHandler {
     private final LeaveDecider decider;
     private final Replica replica;
     private final EvidenceRemovals removals;
-    private final SuccessionRunner successors;
+    private final FailoverRunner failover;
 
     LeaveHandler(
             StateWriter writes,
             LeaveDecider decider,
             Replica replica,
             EvidenceRemovals removals,
-            SuccessionRunner successors) {
-        this.successors = successors;
+            FailoverRunner failover) {
+        this.failover = failover;
         this.removals = removals;
         this.writes = writes;
         this.decider = decider;
@@ -92,8 +92,7 @@ class LeaveHandler {
         CompletableFuture<Result> result;
         if (incarnation.isPresent()) {
             result = decider.decideLeave(http, group, memberId, incarnation.getAsLong(), evidence)
-                    .thenCompose(command -> successors
-                            .beforeHandover(group, incarnation.getAsLong(), false)
+                    .thenCompose(command -> failover.beforeHandover(group, incarnation.getAsLong(), false)
                             .thenCompose(_ -> propose.apply(command)));
         } else if (revoke.isPresent()) {
             result = QueryParameters.isTrue(http, "running")

@@ -107,7 +107,7 @@ class LegacyHandoverHandler implements StateListener {
 
     @Override
     public void onViewChanged(ViewChange change) {
-        // a join does not affect whether the leader has been told to step down
+        // a join does not affect whether the leader is held back
         if (change.amended().isEmpty() && change.left().isEmpty()) {
             return;
         }

@@ -90,8 +90,8 @@ class PodRunChecker {
                     case PodJoinDecision.Admit(Optional<String> run) ->
                         CompletableFuture.completedFuture(run.map(one -> withRun(joiner, one, pod.leadsWhenReady()))
                                 .orElse(joiner));
-                    case PodJoinDecision.EndFormer(Member former, RunStatus fate, String reason, int seconds) ->
-                        end(List.of(new Verdict(group, former, fate))).thenCompose(_ -> notYet(reason, seconds));
+                    case PodJoinDecision.EndFormer(Member former, RunStatus status, String reason, int seconds) ->
+                        end(List.of(new Verdict(group, former, status))).thenCompose(_ -> notYet(reason, seconds));
                     case PodJoinDecision.NotYet(Optional<MemberSpec> waiting, String reason, int seconds) ->
                         withdraw(group, waiting).thenCompose(_ -> notYet(reason, seconds));
                 });
@@ -122,7 +122,7 @@ class PodRunChecker {
     // ---- evidence
 
     /** What happens to a member. */
-    private record Verdict(GroupKey group, Member member, RunStatus fate) {}
+    private record Verdict(GroupKey group, Member member, RunStatus status) {}
 
     /**
      * Looks up the reported pods, and ends the memberships whose run is over. Returns how many memberships have ended,
@@ -151,13 +151,13 @@ class PodRunChecker {
         List<CompletableFuture<Verdict>> lookups = suspects.stream()
                 .limit(MAX_CONCURRENT_LOOKUPS)
                 .map(one -> pods.lookUp(group.namespace(), one.member().memberId())
-                        .thenApply(lookup -> new Verdict(group, one.member(), fate(lookup, group, one))))
+                        .thenApply(lookup -> new Verdict(group, one.member(), status(lookup, group, one))))
                 .toList();
         return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
                 .thenCompose(_ -> {
                     lookups.stream()
                             .map(CompletableFuture::join)
-                            .filter(verdict -> !(verdict.fate() instanceof RunStatus.Running))
+                            .filter(verdict -> !(verdict.status() instanceof RunStatus.Running))
                             .forEach(verdicts::add);
                     return lookups.size() == suspects.size()
                             ? CompletableFuture.completedFuture(verdicts)
@@ -169,7 +169,7 @@ class PodRunChecker {
      * Decides what happens to a member. A deleted pod with a sidecar is left alone, because the sidecar leaves after
      * the application has ended. A pod without one is removed when it is gone, because another pod may get its address.
      */
-    private static RunStatus fate(PodLookup lookup, GroupKey group, Suspect one) {
+    private static RunStatus status(PodLookup lookup, GroupKey group, Suspect one) {
         MemberSpec member = one.member().spec();
         RunStatus ofGone = member.isPodWithoutAgent()
                 ? new RunStatus.Ended(false, "the pod was deleted")
@@ -196,8 +196,8 @@ class PodRunChecker {
         for (Verdict verdict : verdicts) {
             Member member = verdict.member();
             Evidence.Probe finding =
-                    EvictionCauses.finding(nodeId, verdict.fate()).orElseThrow();
-            if (verdict.fate() instanceof RunStatus.Ended || !member.hasLease()) {
+                    EvictionCauses.finding(nodeId, verdict.status()).orElseThrow();
+            if (verdict.status() instanceof RunStatus.Ended || !member.hasLease()) {
                 gone.add(target(verdict, finding));
             } else if (member.revocation() == null) {
                 LOG.info(
@@ -218,7 +218,7 @@ class PodRunChecker {
     }
 
     private static Command.Removal target(Verdict verdict, Evidence.Probe finding) {
-        LeaveReason reason = switch (verdict.fate()) {
+        LeaveReason reason = switch (verdict.status()) {
             case RunStatus.Ended(boolean failed, String _) -> failed ? LeaveReason.CRASHED : LeaveReason.LEFT;
             case RunStatus.Superseded _ -> LeaveReason.CRASHED;
             case RunStatus.Unlabelled _, RunStatus.Running _ -> LeaveReason.EVICTED;

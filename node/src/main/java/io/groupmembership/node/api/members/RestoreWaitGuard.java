@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * After a restore or a forced recovery, refuses joins that would get a lease until all leases of the old cluster have
- * expired. It then records the end of that wait in the log. {@link RestoreWait} has the rule.
+ * expired. It then records the end of that wait in the log. See {@link RestoreLeaseWait}.
  */
 @Startup
 @Singleton

@@ -46,6 +46,11 @@ public final class IdempotencyKeys {
                 hash.getLong(), hash.getLong(), fingerprint.hash().getLong()));
     }
 
+    /** Derives the key for a further command of the same request. */
+    public static Optional<IdempotencyKey> derive(Optional<IdempotencyKey> key, int number) {
+        return key.map(first -> new IdempotencyKey(first.high(), first.low() + number, first.fingerprint()));
+    }
+
     /** Throws a problem that names the header if it is present and invalid. */
     public static void check(Optional<String> header) {
         boolean valid = header.map(key -> !key.isEmpty()

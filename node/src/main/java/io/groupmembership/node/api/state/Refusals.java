@@ -4,6 +4,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refused;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.EntityTags;
 import io.groupmembership.protocol.NamespaceLimit;
 
 /** Maps refusals by the replicated state to problems. */
@@ -39,7 +40,7 @@ public final class Refusals {
             case NOT_A_MEMBER -> Problems.notFound("not-a-member", "the group has no member with this memberId");
             case OTHER_INCARNATION ->
                 Problems.conflict("other-incarnation", "the current member has incarnation " + number, number);
-            case CONDITION_FAILED -> Problems.conditionFailed(number);
+            case CONDITION_FAILED -> Problems.conditionFailed(number, EntityTags.of(number));
             case KEY_NOT_FOUND -> Problems.notFound("key-not-found", "the key does not exist");
             case STORE_FULL ->
                 Problems.full("store-full", "the key-value store is full: it holds " + number + " bytes at most");

@@ -14,14 +14,13 @@ import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.raft.replica.Replica;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +61,7 @@ public class AccessGuard {
             ProblemResponses.send(http, Problems.tooFast("too many requests from this address"));
             return;
         }
-        String path = decoded(http.request().path());
+        String path = ResourceNames.decodePath(http.request().path());
         Optional<Operations.Match> match = served.match(http.request().method().name(), path);
         boolean isOptionsRequest = served == Operations.CLIENT_PORT
                 && http.request().method().equals(HttpMethod.OPTIONS)
@@ -336,10 +335,5 @@ public class AccessGuard {
 
     private static boolean isTrue(RoutingContext http, String parameter) {
         return http.queryParams().getAll(parameter).contains("true");
-    }
-
-    /** Decodes a path like a resource's path parameters: a plus sign stays a plus sign. */
-    public static String decoded(String path) {
-        return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 }

@@ -50,7 +50,7 @@ record NamespaceGuard(Replica replica, AccessAuthority authority, Executor reade
     private static boolean mayAddData(ResourceAttributes wanted) {
         boolean changesMember =
                 wanted.verb().equals("update") && wanted.resource().equals("members");
-        // PodsWithoutAgent checks the one request of this kind that adds a member
+        // AgentlessPodHandler checks the one request of this kind that adds a member
         boolean reports = wanted.resource().equals("evidence");
         return wanted.isWrite() && !wanted.verb().equals("delete") && !changesMember && !reports;
     }

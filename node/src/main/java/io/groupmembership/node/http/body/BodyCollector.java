@@ -61,8 +61,8 @@ public final class BodyCollector {
     }
 
     /**
-     * Passes the request on if there is room for its body, and answers 413 or 429 otherwise. Call it before the caller's
-     * rights are checked: the first parts arrive meanwhile.
+     * Passes the request on if there is room for its body, and answers 413 or 429 otherwise. Call it before the
+     * caller's rights are checked: the first parts arrive meanwhile.
      */
     public static void reserve(RoutingContext http, Quota quota, int maxBytes) {
         MultiMap headers = http.request().headers();

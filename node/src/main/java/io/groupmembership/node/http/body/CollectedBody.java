@@ -1,6 +1,5 @@
 package io.groupmembership.node.http.body;
 
-import io.groupmembership.node.http.RequestGate;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.StrictJson;
 import io.vertx.ext.web.RoutingContext;

@@ -36,8 +36,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Limits the number and the heap of the connections of each port, and gives each an {@link OutboundQueue}. If a port is full,
- * its idle connections make room, so that a member can still leave or hand over.
+ * Limits the number and the heap of the connections of each port, and gives each an {@link OutboundQueue}. If a port is
+ * full, its idle connections make room, so that a member can still leave or hand over.
  */
 @Singleton
 public final class ConnectionLimiter {
@@ -110,7 +110,7 @@ public final class ConnectionLimiter {
             forEachChannel(loops.getEventLoopGroup(), earlier -> {
                 if (listener.equals(earlier.parent()) && earlier.pipeline().get(OutboundQueue.class) == null) {
                     admit(port, earlier)
-                            .ifPresentOrElse(one -> one.install(slowClients), () -> ConnectionMeter.abort(earlier));
+                            .ifPresentOrElse(one -> one.install(slowClients), () -> SlowClients.abort(earlier));
                 }
             });
         });
@@ -252,7 +252,7 @@ public final class ConnectionLimiter {
                     .toList();
             for (Idle one : idle) {
                 remove(one.connection);
-                ConnectionMeter.abort(one.connection.channel());
+                SlowClients.abort(one.connection.channel());
             }
         }
     }

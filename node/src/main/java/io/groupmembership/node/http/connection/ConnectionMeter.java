@@ -22,7 +22,7 @@ import java.util.Map;
  * budget is closed. Vert.x limits each request head (the request line and the headers), but neither the sum of all
  * heads nor the number of pipelined requests.
  */
-public final class ConnectionMeter extends ChannelDuplexHandler {
+final class ConnectionMeter extends ChannelDuplexHandler {
     /**
      * The base cost of a connection. It was measured with a stream, which holds all objects of a request in progress.
      */
@@ -71,11 +71,6 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
                     + 2L * (header.getKey().length() + header.getValue().length());
         }
         return bytes;
-    }
-
-    /** Closes a connection without waiting for unsent bytes, as Vert.x and TLS would. From any thread. */
-    public static void abort(Channel channel) {
-        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 
     /** Adds the handlers to the pipeline. Call this on the connection's event loop, after Vert.x has added TLS. */
@@ -151,7 +146,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
         if (bytes != chargedBytes) {
             chargedBytes = bytes;
             if (!port.charge(this, baseBytes(encrypted) + bytes)) {
-                abort(channel);
+                SlowClients.abort(channel);
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.groupmembership.node.http.memory;
 
-import io.groupmembership.node.http.connection.ConnectionMeter;
 import io.netty.channel.Channel;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -70,6 +69,11 @@ public final class SlowClients {
 
     private void close(Channel channel) {
         forget(channel);
-        ConnectionMeter.abort(channel);
+        abort(channel);
+    }
+
+    /** Closes a connection at once, from any thread. A normal close by Vert.x or TLS waits for unsent bytes. */
+    public static void abort(Channel channel) {
+        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 }

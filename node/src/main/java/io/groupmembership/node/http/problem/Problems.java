@@ -1,6 +1,5 @@
 package io.groupmembership.node.http.problem;
 
-import io.groupmembership.node.http.request.EntityTags;
 import io.groupmembership.protocol.api.Problem;
 import java.time.Duration;
 import java.util.Map;
@@ -76,11 +75,11 @@ public final class Problems {
     }
 
     /** @param version the key's current version, 0 if it does not exist */
-    public static ProblemException conditionFailed(long version) {
+    public static ProblemException conditionFailed(long version, String entityTag) {
         String detail = version == 0 ? "the key does not exist" : "the key has version " + version;
         return new ProblemException(
                 problem(412, "condition-failed", detail, null, null),
-                version == 0 ? Map.of() : Map.of("ETag", EntityTags.of(version)));
+                version == 0 ? Map.of() : Map.of("ETag", entityTag));
     }
 
     public static ProblemException idempotencyKeyReused() {

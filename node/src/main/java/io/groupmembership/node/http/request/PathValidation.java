@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * a resource other than the one it seems to name: no {@code .} or {@code ..} segment and no empty one, no encoded
  * slash, backslash, dot or control character, no path parameters (RFC 3986, sections 3.3 and 6.2.2).
  *
- * <p>Only a key may have encoded slashes, as generated clients send them. It is the rest of the path, so they can't move
- * any other name.
+ * <p>Only a key may have encoded slashes, as generated clients send them. It is the rest of the path, so they can't
+ * move any other name.
  */
 public final class PathValidation {
     private static final Pattern BEFORE_KEY =

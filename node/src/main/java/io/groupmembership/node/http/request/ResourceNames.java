@@ -3,10 +3,17 @@ package io.groupmembership.node.http.request;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.Names;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 
 /** Parses the decoded names of a path. Throws a problem that names the invalid part. */
 public final class ResourceNames {
     private ResourceNames() {}
+
+    /** Decodes a path like a resource's path parameters: a plus sign stays a plus sign. */
+    public static String decodePath(String path) {
+        return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
 
     public static GroupKey group(String namespace, String group) {
         String validNamespace = namespace(namespace);

@@ -1,11 +1,11 @@
 package io.groupmembership.node.http.response;
 
 import io.groupmembership.node.access.Operations;
-import io.groupmembership.node.http.auth.AccessGuard;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.ProblemMapper;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.RequestId;
+import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.Problem;
@@ -37,12 +37,15 @@ public final class ProblemResponses {
         return response.build();
     }
 
-    /** The methods that the path supports, if only the method was wrong. The framework reports some such paths as not found. */
+    /**
+     * The methods that the path supports, if only the method was wrong. The framework reports some such paths as not
+     * found.
+     */
     private static Optional<String> allowedInstead(Throwable failure, RoutingContext http) {
         if (!(failure instanceof NotAllowedException || failure instanceof NotFoundException)) {
             return Optional.empty();
         }
-        String path = AccessGuard.decoded(http.request().path());
+        String path = ResourceNames.decodePath(http.request().path());
         boolean served = failure instanceof NotFoundException
                 && Operations.CLIENT_PORT
                         .match(http.request().method().name(), path)

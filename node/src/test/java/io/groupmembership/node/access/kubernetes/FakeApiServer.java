@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Answers TokenReview, SubjectAccessReview and GET of a pod as an API server does, over HTTPS. A token is
  * {@code x.NAME.x}; {@link #USERS} has the rights. A pod that is PUT is kept; the token of pod {@code run-a} is
- * {@code x.run-a.x}, and its uid {@code uid-run-a}. PUT a status to {@code /fault}, and all requests get that; with 0 they
- * hang, and with 200 they work again.
+ * {@code x.run-a.x}, and its uid {@code uid-run-a}. PUT a status to {@code /fault}, and all requests get that; with 0
+ * they hang, and with 200 they work again.
  */
 public final class FakeApiServer implements AutoCloseable {
     /** PUT this as a pod, and requests for that pod fail. */

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * thread. If its queue is full, it drops tasks, because monitors send their reports again.
  */
 @Singleton
-public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable {
+public class FailoverRunner implements FailoverCoordinator.Log, AutoCloseable {
 
     private static final int MAX_WAITING = 4_096;
 
@@ -30,7 +30,7 @@ public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable 
     private static final long HANDOVER_TIMEOUT_MILLIS = 8_000;
 
     private final Replica replica;
-    private final FailoverCoordinator succession;
+    private final FailoverCoordinator coordinator;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1,
             1,
@@ -40,15 +40,16 @@ public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable 
             Thread.ofPlatform().daemon().name("succession").factory(),
             new ThreadPoolExecutor.DiscardPolicy());
 
-    public SuccessionRunner(Replica replica, AvailabilityTracker tracker) {
+    public FailoverRunner(Replica replica, AvailabilityTracker tracker) {
         this.replica = replica;
-        succession = new FailoverCoordinator(this, tracker.prober(thread));
+        coordinator = new FailoverCoordinator(this, tracker.prober(thread));
     }
 
     /**
      * Completes when this member may give up the lead or leave: at once, unless it leads. Never fails.
      *
-     * @param isByHeartbeatKey whether only its heartbeat key has authorized the request, because the authority is unreachable
+     * @param isByHeartbeatKey whether only its heartbeat key has authorized the request, because the authority is
+     *     unreachable
      */
     public CompletableFuture<Void> beforeHandover(GroupKey group, long incarnation, boolean isByHeartbeatKey) {
         Function<MembershipState, Boolean> mustWait =
@@ -62,7 +63,7 @@ public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable 
         Runnable prepare = () -> {
             // the lead may have moved while this task waited
             if (read(mustWait)) {
-                succession.beforeHandover(group, !isByHeartbeatKey, done);
+                coordinator.beforeHandover(group, !isByHeartbeatKey, done);
             } else {
                 done.run();
             }
@@ -78,7 +79,7 @@ public class SuccessionRunner implements FailoverCoordinator.Log, AutoCloseable 
     }
 
     public void run(Consumer<FailoverCoordinator> task) {
-        thread.execute(() -> task.accept(succession));
+        thread.execute(() -> task.accept(coordinator));
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @TestProfile(InMemoryNode.class)
 @Tag("slow")
-class DirectRoutesApiTest {
+class FastPathRoutesApiTest {
     private static final String JSON = "Content-Type: application/json";
     private static final String MEMBER = "{\"memberId\":\"a\",\"address\":\"127.0.0.1:1\"}";
 

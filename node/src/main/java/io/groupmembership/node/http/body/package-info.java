@@ -1,0 +1,5 @@
+/** Reads request bodies into memory, within limits on their size and time. */
+@NullMarked
+package io.groupmembership.node.http.body;
+
+import org.jspecify.annotations.NullMarked;
