@@ -22,76 +22,77 @@ markdown_extensions:
 nav:
   - Start:
       - Overview: README.md
-      - docs/start.md
-      - docs/kubernetes.md
-      - docs/install.md
-      - Comparison: docs/comparison.md
-  - Concepts:
-      - docs/concepts.md
-      - docs/guarantees.md
-      - docs/leading.md
-      - docs/failure-detection.md
-      - docs/glossary.md
-  - Guides:
-      - Unchanged programs:
-          - docs/singleton-worker.md
-          - docs/stopping.md
-          - docs/cron.md
-          - docs/balancers.md
-          - docs/maintenance.md
-          - docs/outages.md
-      - Applications:
-          - docs/elect-a-leader.md
-          - docs/shards.md
-          - docs/clients.md
-          - docs/spring.md
-          - docs/python.md
-          - docs/go.md
-          - docs/servers.md
-      - Kubernetes:
-          - docs/leader-only.md
-          - docs/charts.md
-          - docs/pods.md
-          - docs/services.md
-          - docs/pod-does-not-join.md
-          - docs/outside-kubernetes.md
+      - Getting started: docs/start.md
+      - How it works: docs/concepts.md
+      - On Kubernetes: docs/kubernetes.md
+      - Run only on the leader: docs/leader-only.md
+      - Guarantees: docs/guarantees.md
+  - Run pods:
+      - Pods: docs/pods.md
+      - Make a chart highly available: docs/charts.md
+      - Services: docs/services.md
+      - Members outside Kubernetes: docs/outside-kubernetes.md
+      - My pod does not join: docs/pod-does-not-join.md
+  - Run on machines:
+      - Install a release: docs/install.md
+      - Run a worker in one place: docs/singleton-worker.md
+      - Run a command: docs/commands.md
+      - Stop options: docs/stopping.md
+      - Cron jobs: docs/cron.md
+      - Load balancers: docs/balancers.md
+      - Maintain a machine: docs/maintenance.md
+  - Write code:
+      - Elect a leader: docs/elect-a-leader.md
+      - Shards: docs/shards.md
+      - Java: docs/clients.md
+      - Spring Boot: docs/spring.md
+      - Python: docs/python.md
+      - Go: docs/go.md
+      - Web servers: docs/servers.md
+  - Manage groups:
+      - Inspect and watch: docs/groups.md
+      - Move the lead: docs/leading.md
+      - Failure detection and default times: docs/failure-detection.md
+      - Work through an outage: docs/outages.md
   - Operate:
-      - docs/groups.md
-      - docs/kubernetes-cluster.md
-      - docs/scaling.md
-      - docs/operations.md
-      - docs/recovery.md
-      - docs/backup.md
-      - docs/monitoring.md
-      - docs/alerts.md
-      - docs/security.md
-      - docs/certificates.md
-      - docs/namespaces.md
-      - docs/limits.md
-      - docs/upgrades.md
-      - docs/older-releases.md
-      - CHANGELOG.md
-      - SECURITY.md
-  - Reference:
-      - docs/cli.md
-      - docs/reference/commands.md
-      - docs/agent.md
-      - docs/commands.md
-      - docs/reference/agent-options.md
-      - docs/reference/annotations.md
-      - docs/reference/resources.md
-      - docs/api.md
-      - docs/reference/http.md
-      - docs/reference/node-settings.md
-      - docs/reference/operator-settings.md
-      - docs/reference/metrics.md
+      - A cluster on Kubernetes: docs/kubernetes-cluster.md
+      - Scaling: docs/scaling.md
+      - A cluster on machines: docs/operations.md
+      - Sizing: docs/limits.md
+      - Monitoring: docs/monitoring.md
+      - Alerts: docs/alerts.md
+      - Backup: docs/backup.md
+      - Recovery: docs/recovery.md
+      - Upgrades: docs/upgrades.md
+      - Older releases: docs/older-releases.md
+  - Secure:
+      - Security: docs/security.md
+      - Certificates: docs/certificates.md
+      - Namespaces: docs/namespaces.md
+      - Vulnerabilities: SECURITY.md
+  - Look up:
+      - Glossary: docs/glossary.md
+      - Conventions of gm: docs/cli.md
+      - Commands of gm: docs/reference/commands.md
+      - The agent: docs/agent.md
+      - Agent options: docs/reference/agent-options.md
+      - Annotations: docs/reference/annotations.md
+      - Custom resources: docs/reference/resources.md
+      - The HTTP API: docs/api.md
+      - HTTP operations: docs/reference/http.md
+      - GM node settings: docs/reference/node-settings.md
+      - Operator settings: docs/reference/operator-settings.md
+      - Metrics: docs/reference/metrics.md
       - The heartbeat protocol: docs/heartbeat.md
-      - docs/benchmarks.md
+      - Changelog: CHANGELOG.md
+  - Evaluate:
+      - Comparison: docs/comparison.md
+      - Benchmarks: docs/benchmarks.md
   - Internals:
-      - docs/internals/architecture.md
-      - docs/internals/detection.md
-      - docs/internals/bounds.md
-      - docs/internals/ratis.md
-      - docs/internals/testing.md
-      - docs/internals/demonstrations.md
-      - CONTRIBUTING.md
+      - Architecture: docs/internals/architecture.md
+      - Detection: docs/internals/detection.md
+      - Bounds: docs/internals/bounds.md
+      - Ratis: docs/internals/ratis.md
+      - Testing: docs/internals/testing.md
+      - Demonstrations: docs/internals/demonstrations.md
+      - Contributing: CONTRIBUTING.md
