@@ -23,7 +23,7 @@ final class CompletionCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Parameters(paramLabel = "bash|zsh")
+    @Parameters(paramLabel = "bash|zsh", description = "The shell.")
     private Shell shell = Shell.bash;
 
     CompletionCommand(Invocation invocation) {

@@ -41,7 +41,6 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -195,8 +194,7 @@ public final class GmCommand implements Callable<Integer> {
         commands.forEach((name, command) -> gm.addSubcommand(name, command.get()));
         gm.setOut(new PrintWriter(invocation.out(), false, StandardCharsets.UTF_8));
         gm.setErr(new PrintWriter(invocation.err(), false, StandardCharsets.UTF_8));
-        addHelp(gm);
-        HelpExamples.addTo(gm, invocation.command());
+        CommandHelp.addTo(gm, invocation.command());
         CommandLineRules.apply(gm);
         gm.setExecutionExceptionHandler((e, _, _) -> reportFailure(invocation, e));
         gm.setParameterExceptionHandler((e, arguments) -> reportUsageError(invocation, e, List.of(arguments)));
@@ -208,17 +206,6 @@ public final class GmCommand implements Callable<Integer> {
         command.getCommandSpec().name(name);
         command.getCommandSpec().usageMessage().description(description);
         return command;
-    }
-
-    /** Only the help option: the version has its own command, and --version means the version of a key. */
-    private static void addHelp(CommandLine commandLine) {
-        commandLine
-                .getCommandSpec()
-                .addOption(OptionSpec.builder("-h", "--help")
-                        .usageHelp(true)
-                        .description("Show this help.")
-                        .build());
-        commandLine.getSubcommands().values().forEach(GmCommand::addHelp);
     }
 
     private static int reportFailure(Invocation invocation, Exception e) {

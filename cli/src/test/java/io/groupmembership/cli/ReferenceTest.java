@@ -14,8 +14,8 @@ import picocli.CommandLine;
 
 class ReferenceTest {
     /** Many commands have these sections. They differ only in the width of their columns. */
-    private static final Pattern SHARED =
-            Pattern.compile("(?m)^(TLS and credentials|On Kubernetes, instead of the options above):\n( .*\n)+");
+    private static final Pattern SHARED = Pattern.compile(
+            "(?m)^(TLS and credentials|On Kubernetes, instead of --server and the TLS options):\n( .*\n)+");
 
     private final Map<String, String> sharedSections = new LinkedHashMap<>();
 

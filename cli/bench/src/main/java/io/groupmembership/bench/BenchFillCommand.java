@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
         description = "Add many members and leave them in the group, to see what they cost.",
         footer = {
             "",
-            "After this program has ended, nobody answers their heartbeats, so the nodes remove them as crashed",
-            "after ten minutes. Use --hold to keep it running and answering."
+            "After this program has ended, nobody answers their heartbeats, so the nodes remove them as crashed "
+                    + "after ten minutes. Use --hold to keep it running and answering."
         })
 final class BenchFillCommand implements Callable<Integer> {
     private static final int CLIENTS = 8;

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 final class MainTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -22,6 +23,21 @@ final class MainTest {
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .startsWith("Usage: gm bench ")
                 .contains("  joins ", "  reads ", "  watch ", "  fill ", "  churn ");
+    }
+
+    @Test
+    void eachCommandHasAnExampleThatParses() {
+        run("bench", "--help");
+        CommandLine bench = BenchCommand.commandLine(Invocation.ofThisProcess());
+        String start = "  ./gm bench ";
+
+        assertThat(out.toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.startsWith(start))
+                        .map(line ->
+                                bench.parseArgs(line.substring(start.length()).split(" ", -1)))
+                        .map(parsed -> parsed.subcommand().commandSpec().name()))
+                .containsExactlyElementsOf(bench.getSubcommands().keySet());
     }
 
     @Test

@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
         description = "Write the state of a cluster to a file: groups, policies, members, keys and their values.",
         footer = {
             "",
-            "The backup has everything that was acknowledged before the command started. It contains all",
-            "values: keep it safe. gm restore creates a new cluster from it.",
+            "The backup has everything that was acknowledged before the command started. It contains all "
+                    + "values: keep it safe. gm restore creates a new cluster from it.",
             "With --volume it has only what that node had, and may lack acknowledged writes."
         })
 public final class BackupCommand implements Callable<Integer> {

@@ -3,7 +3,7 @@ package io.groupmembership.cli.backup;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.kubernetes.Kubectl;
+import io.groupmembership.cli.kubernetes.ClusterOption;
 import io.groupmembership.cli.kubernetes.KubernetesRestore;
 import io.groupmembership.cli.local.RestoredDirectory;
 import io.groupmembership.cli.show.DurationText;
@@ -39,7 +39,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The new cluster has its own id, a later recovery epoch, and no members: they join again.",
-            "The original cluster is not touched. Stop it before its clients connect to the new one."
+            "The original cluster is not touched. Stop it before its clients connect to the new one.",
+            "Instead of --data, --kubernetes names a new cluster with spec.startFrom: Backup.",
+            "kubectl must be allowed to read its Secrets, and to forward ports."
         })
 public final class RestoreCommand implements Callable<Integer> {
     /** With later epochs, incarnations would exceed 2^53, which not every JSON reader can hold. */
@@ -84,15 +86,8 @@ public final class RestoreCommand implements Callable<Integer> {
                             + " cluster was made from the same backup, so that no number is used twice.")
     private Optional<Long> recoveryEpoch = Optional.empty();
 
-    @Option(
-            names = "--kubernetes",
-            paramLabel = "[NAMESPACE/]CLUSTER",
-            description = "Instead of --data: a new GroupMembershipCluster with spec.startFrom: Backup. kubectl must be"
-                    + " allowed to read its Secrets, and to forward ports.")
-    private Optional<String> kubernetes = Optional.empty();
-
-    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
-    private Optional<String> context = Optional.empty();
+    @Mixin
+    private final ClusterOption kubernetes = new ClusterOption();
 
     @Option(
             names = "--timeout",
@@ -123,7 +118,7 @@ public final class RestoreCommand implements Callable<Integer> {
             BackupFile.describe(invocation, file, output);
             return ExitCode.OK;
         }
-        Target target = kubernetes.isPresent() ? onKubernetes(kubernetes.get()) : inDirectory();
+        Target target = kubernetes.name().map(this::onKubernetes).orElseGet(this::inDirectory);
         if (!BackupFile.isStream(file)) {
             return restore(file, BackupFile.verify(invocation, file), target);
         }
@@ -143,7 +138,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private Target inDirectory() {
-        if (context.isPresent()) {
+        if (kubernetes.hasContext()) {
             throw new CliFailure(ExitCode.USAGE, "--kubernetes: is required with --context");
         }
         Path directory = data.orElseThrow(() -> new CliFailure(
@@ -167,7 +162,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         return (backup, _, epoch) -> {
             KubernetesRestore.Restored restored = new KubernetesRestore(
-                            new Kubectl(invocation.environment(), context),
+                            kubernetes.kubectl(invocation),
                             cluster,
                             timeout,
                             line -> invocation.err().println("  " + line))

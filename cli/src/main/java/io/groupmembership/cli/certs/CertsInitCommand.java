@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
         description = "Create a CA, certificates for node-1 and so on, and one for an administrator.",
         footer = {
             "",
-            "Start a node with GM_TLS_DIR=DIR/node-1. Clients need DIR/ca.crt, and a certificate from gm certs issue",
-            "that identifies them. Keep DIR/ca.key here: it can sign a certificate for anybody."
+            "Start a node with GM_TLS_DIR=DIR/node-1. Clients need DIR/ca.crt, and a certificate from gm certs issue "
+                    + "that identifies them. Keep DIR/ca.key here: it can sign a certificate for anybody."
         })
 final class CertsInitCommand implements Callable<Integer> {
     static final String ADMINISTRATOR = "admin";

@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "It identifies a caller to the nodes: the name is the user, each --group one of its groups.",
-            "Three groups are special: groupmembership.io:nodes is for nodes, groupmembership.io:admins may",
-            "do everything, and groupmembership.io:metrics may read metrics, as Prometheus does."
+            "Three groups are special: groupmembership.io:nodes is for nodes, groupmembership.io:admins may "
+                    + "do everything, and groupmembership.io:metrics may read metrics, as Prometheus does."
         })
 final class CertsIssueCommand implements Callable<Integer> {
     private final Invocation invocation;

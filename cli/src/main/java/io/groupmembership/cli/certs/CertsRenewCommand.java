@@ -24,9 +24,9 @@ import picocli.CommandLine.Parameters;
         description = "Renew certificates, for the same names, groups and hosts.",
         footer = {
             "",
-            "To replace the CA without an outage, run gm certs renew --new-ca, then gm certs renew, then",
-            "gm certs renew --drop-old-ca. Before each next step, everything that uses the files must have reloaded",
-            "them. Nodes and agents reload changed files by themselves."
+            "To replace the CA without an outage, run gm certs renew --new-ca, then gm certs renew, then "
+                    + "gm certs renew --drop-old-ca. Before each next step, everything that uses the files must have reloaded "
+                    + "them. Nodes and agents reload changed files by themselves."
         })
 final class CertsRenewCommand implements Callable<Integer> {
     private final Invocation invocation;

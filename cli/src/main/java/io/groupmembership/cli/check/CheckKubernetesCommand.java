@@ -1,13 +1,11 @@
 package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.kubernetes.Kubectl;
+import io.groupmembership.cli.kubernetes.ContextOption;
 import io.groupmembership.cli.show.OutputOption;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Checks a Kubernetes cluster before and after an installation. */
 @Command(
@@ -18,11 +16,8 @@ final class CheckKubernetesCommand implements Callable<Integer> {
     private final Invocation invocation;
     private final CheckCommand parent;
 
-    @Option(
-            names = "--context",
-            paramLabel = "NAME",
-            description = "A context of the kubeconfig (default: the current one).")
-    private Optional<String> context = Optional.empty();
+    @Mixin
+    private final ContextOption context = new ContextOption();
 
     @Mixin
     private final OutputOption output = new OutputOption();
@@ -34,6 +29,6 @@ final class CheckKubernetesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return parent.report(output, new KubernetesCheck(new Kubectl(invocation.environment(), context)).run());
+        return parent.report(output, new KubernetesCheck(context.kubectl(invocation)).run());
     }
 }

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         description = "Remove a silent member at once, because you know that its machine is off.",
         footer = {
             "",
-            "If it still runs, for example behind a broken network, two copies of its work",
-            "run until its lease ends. A member that answers heartbeats is refused."
+            "If it still runs, for example behind a broken network, two copies of its work "
+                    + "run until its lease ends. A member that answers heartbeats is refused."
         })
 public final class DeclareDeadCommand implements Callable<Integer> {
     private static final int MAX_NAME = 64;
@@ -44,10 +44,10 @@ public final class DeclareDeadCommand implements Callable<Integer> {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Parameters(index = "0", paramLabel = "GROUP")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
-    @Parameters(index = "1", paramLabel = "MEMBER")
+    @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     @Option(names = "--yes", description = "Don't ask for confirmation.")

@@ -26,13 +26,10 @@ import picocli.CommandLine.Parameters;
                 "Stop sending work to a member: it stays in its group, but can't lead it, and leaves its Service.",
         footer = {
             "",
-            "If the member leads, it keeps the lead until its application has confirmed",
-            "that it has stopped, or until its lease ends: 15 s at most by default.",
+            "If the member leads, it keeps the lead until its application has confirmed "
+                    + "that it has stopped, or until its lease ends: 15 s at most by default.",
             "",
-            "A drain lasts for as long as the member's agent runs; with --keep, until --undo.",
-            "",
-            "Example: gm drain payments payments-2",
-            "         gm drain payments payments-2 --undo"
+            "A drain lasts for as long as the member's agent runs; with --keep, until --undo."
         })
 public final class DrainCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -46,10 +43,10 @@ public final class DrainCommand implements Callable<Integer> {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Parameters(index = "0", paramLabel = "GROUP")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
-    @Parameters(index = "1", paramLabel = "MEMBER")
+    @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     @Option(names = "--undo", description = "Send it work again. It may lead when its turn comes.")

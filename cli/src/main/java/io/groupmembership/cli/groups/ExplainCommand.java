@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
         description = "Show whether a member is in its group, and why it was last removed, with the evidence.",
         footer = {
             "",
-            "-o json prints the record of the last removal, if there is one, with inGroup,",
-            "and with the present membership as member."
+            "-o json prints the record of the last removal, if there is one, with inGroup, "
+                    + "and with the present membership as member."
         })
 public final class ExplainCommand implements Callable<Integer> {
     private static final int NOT_FOUND = 404;
@@ -48,10 +48,10 @@ public final class ExplainCommand implements Callable<Integer> {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Parameters(index = "0", paramLabel = "GROUP")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
-    @Parameters(index = "1", paramLabel = "MEMBER")
+    @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     public ExplainCommand(Invocation invocation) {

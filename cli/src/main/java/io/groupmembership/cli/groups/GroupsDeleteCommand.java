@@ -26,9 +26,9 @@ import picocli.CommandLine.Spec;
         description = "Delete an empty group, and its policy.",
         footer = {
             "",
-            "Its removals stay on record. If a member joins it again, its views and tokens continue",
-            "above the earlier ones. Exits with 4 if it has members, or if a member that",
-            "joined with --keep may still return."
+            "Its removals stay on record. If a member joins it again, its views and tokens continue "
+                    + "above the earlier ones. Exits with 4 if it has members, or if a member that "
+                    + "joined with --keep may still return."
         })
 final class GroupsDeleteCommand implements Callable<Integer> {
     private static final int METHOD_NOT_ALLOWED = 405;
@@ -50,7 +50,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
 
-    @Parameters(paramLabel = "GROUP")
+    @Parameters(paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
     GroupsDeleteCommand(Invocation invocation) {

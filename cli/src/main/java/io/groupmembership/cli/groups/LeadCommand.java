@@ -39,10 +39,10 @@ public final class LeadCommand implements Callable<Integer> {
     @Mixin
     private final MaxWaitOption maxWait = new MaxWaitOption();
 
-    @Parameters(index = "0", paramLabel = "GROUP")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
-    @Parameters(index = "1", paramLabel = "MEMBER")
+    @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     public LeadCommand(Invocation invocation) {

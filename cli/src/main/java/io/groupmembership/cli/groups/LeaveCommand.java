@@ -25,9 +25,9 @@ import picocli.CommandLine.Parameters;
         description = "Remove a member from a group.",
         footer = {
             "",
-            "A member with an agent can rely on its membership until its lease ends. So it is",
-            "revoked first, and removed when its lease expires. If its agent is still running, it",
-            "joins again, as a new member: to prevent that, stop the agent."
+            "A member with an agent can rely on its membership until its lease ends. So it is "
+                    + "revoked first, and removed when its lease expires. If its agent is still running, it "
+                    + "joins again, as a new member: to prevent that, stop the agent."
         })
 public final class LeaveCommand implements Callable<Integer> {
     private static final int REVOKED = 202;
@@ -46,10 +46,10 @@ public final class LeaveCommand implements Callable<Integer> {
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
 
-    @Parameters(index = "0", paramLabel = "GROUP")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
-    @Parameters(index = "1", paramLabel = "MEMBER")
+    @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     @Option(

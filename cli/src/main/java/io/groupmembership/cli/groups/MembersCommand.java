@@ -48,7 +48,7 @@ public final class MembersCommand implements Callable<Integer> {
     @Mixin
     private final SelectorOption selector = new SelectorOption();
 
-    @Parameters(paramLabel = "GROUP")
+    @Parameters(paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
     public MembersCommand(Invocation invocation) {

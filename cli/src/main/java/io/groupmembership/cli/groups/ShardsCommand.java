@@ -57,7 +57,7 @@ public final class ShardsCommand implements Callable<Integer> {
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
 
-    @Parameters(paramLabel = "GROUP")
+    @Parameters(paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
 
     @Option(

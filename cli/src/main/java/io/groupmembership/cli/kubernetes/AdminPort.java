@@ -2,7 +2,6 @@ package io.groupmembership.cli.kubernetes;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.kubernetes.Kubectl.Forwarded;
 import io.groupmembership.cli.kubernetes.KubernetesOptions.ObjectName;
@@ -28,10 +27,8 @@ public record AdminPort(URI server, Connector connector, Process forward) implem
      *
      * @param named the value of --kubernetes
      */
-    public static AdminPort ofAnyNode(Invocation invocation, String named, Optional<String> context)
-            throws IOException {
+    public static AdminPort ofAnyNode(Kubectl kubectl, String named) throws IOException {
         ObjectName name = ObjectName.parse("--kubernetes", named);
-        Kubectl kubectl = new Kubectl(invocation.environment(), context);
         ClusterObject cluster = new ClusterPoller(kubectl, name, _ -> {}).fetch();
         ClusterObject.Node node = cluster.status().nodes().stream()
                 .filter(one -> "leader".equals(one.role()) || "follower".equals(one.role()))

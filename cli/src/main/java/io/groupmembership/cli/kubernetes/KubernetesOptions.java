@@ -9,16 +9,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Which cluster on Kubernetes to ask, and as which service account. */
-public final class KubernetesOptions {
-    @Option(
-            names = "--kubernetes",
-            paramLabel = "[NAMESPACE/]CLUSTER",
-            description = "Ask this GroupMembershipCluster, through a port that kubectl forwards."
-                    + " Default: $GM_KUBERNETES. NAMESPACE defaults to that of the kubeconfig.")
-    private Optional<String> cluster = Optional.empty();
-
-    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
-    private Optional<String> context = Optional.empty();
+public final class KubernetesOptions extends ClusterOption {
 
     @Option(
             names = "--service-account",
@@ -27,9 +18,9 @@ public final class KubernetesOptions {
                     + " Default: $GM_SERVICE_ACCOUNT.")
     private Optional<String> serviceAccount = Optional.empty();
 
-    /** Whether any of these options is given. */
+    @Override
     public boolean isGiven() {
-        return cluster.isPresent() || context.isPresent() || serviceAccount.isPresent();
+        return super.isGiven() || serviceAccount.isPresent();
     }
 
     /** The cluster to ask; empty if it is not on Kubernetes. */
@@ -43,14 +34,14 @@ public final class KubernetesOptions {
     }
 
     private Optional<KubernetesCluster> cluster(Invocation invocation, String role, Duration probeInterval) {
-        Optional<String> named = cluster.or(() -> invocation.variable("GM_KUBERNETES"));
+        Optional<String> named = nameOrDefault(invocation);
         if (named.isEmpty() && isGiven()) {
             throw new CliFailure(
                     ExitCode.USAGE,
-                    "--kubernetes: is required with " + (context.isPresent() ? "--context" : "--service-account"));
+                    "--kubernetes: is required with " + (hasContext() ? "--context" : "--service-account"));
         }
         return named.map(text -> KubernetesCluster.find(
-                new Kubectl(invocation.environment(), context),
+                kubectl(invocation),
                 ObjectName.parse("--kubernetes", text),
                 serviceAccount
                         .or(() -> invocation.variable("GM_SERVICE_ACCOUNT"))

@@ -34,9 +34,9 @@ import picocli.CommandLine.Parameters;
         description = "Recover a cluster from one node after most of its volumes are lost.",
         footer = {
             "",
-            "Shows what each node has, asks for confirmation, and waits until the cluster is ready. Data that only",
-            "the lost nodes had is lost for good. On Kubernetes, it needs kubectl, and permission to change the",
-            "GroupMembershipCluster. Elsewhere, use --admin and --destroyed."
+            "Shows what each node has, asks for confirmation, and waits until the cluster is ready. Data that only "
+                    + "the lost nodes had is lost for good. On Kubernetes, it needs kubectl, and permission to change the "
+                    + "GroupMembershipCluster. Elsewhere, use --admin and --destroyed."
         })
 public final class RecoverCommand implements Callable<Integer> {
     /** The more up-to-date log has everything that the other one has. */
@@ -52,20 +52,14 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "The node to recover from, such as demo-0 (default: the one with the most up-to-date log).")
     private Optional<String> survivor = Optional.empty();
 
-    @Option(
-            names = "--kubernetes",
-            paramLabel = "[NAMESPACE/]CLUSTER",
-            description = "The GroupMembershipCluster. Default: $GM_KUBERNETES.")
-    private Optional<String> cluster = Optional.empty();
+    @Mixin
+    private final ClusterOption kubernetes = new ClusterOption();
 
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAMESPACE",
             description = "The cluster's namespace (default: that of the kubeconfig).")
     private Optional<String> namespace = Optional.empty();
-
-    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
-    private Optional<String> context = Optional.empty();
 
     @Option(
             names = "--admin",
@@ -130,7 +124,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private Recovered throughAdminPort(String address) throws IOException, InterruptedException {
-        if (cluster.isPresent() || namespace.isPresent() || context.isPresent()) {
+        if (kubernetes.isGiven() || namespace.isPresent()) {
             throw new CliFailure(
                     ExitCode.USAGE,
                     "--admin: is for nodes outside Kubernetes: omit --kubernetes, --namespace and --context");
@@ -154,8 +148,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--admin: is required with " + (destroyed.isEmpty() ? "TLS options" : "--destroyed"));
         }
-        ClusterPoller watch =
-                new ClusterPoller(new Kubectl(invocation.environment(), context), clusterName(), this::printProgress);
+        ClusterPoller watch = new ClusterPoller(kubernetes.kubectl(invocation), clusterName(), this::printProgress);
         ClusterObject seen = watch.fetch();
         List<Node> nodes = seen.status().nodes();
         Node best = nodes.stream()
@@ -183,7 +176,8 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private ObjectName clusterName() {
-        String text = cluster.or(() -> invocation.variable("GM_KUBERNETES"))
+        String text = kubernetes
+                .nameOrDefault(invocation)
                 .orElseThrow(() -> new CliFailure(
                         ExitCode.USAGE, "--kubernetes: is required, or --admin for a cluster outside Kubernetes"));
         ObjectName named = ObjectName.parse("--kubernetes", text);

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -35,8 +35,8 @@ public final class TeamRoleCommand implements Callable<Integer> {
     @Parameters(paramLabel = "[NAMESPACE/]CLUSTER", description = "The GroupMembershipCluster.")
     private String cluster = "";
 
-    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
-    private Optional<String> context = Optional.empty();
+    @Mixin
+    private final ContextOption context = new ContextOption();
 
     public TeamRoleCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -44,7 +44,7 @@ public final class TeamRoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Kubectl kubectl = new Kubectl(invocation.environment(), context);
+        Kubectl kubectl = context.kubectl(invocation);
         KubernetesCluster.ConnectionSpec found =
                 KubernetesCluster.ConnectionSpec.of(kubectl, ObjectName.parse("CLUSTER", cluster));
         if (!found.tls() || found.open()) {

@@ -31,7 +31,7 @@ public final class KvCasCommand implements Callable<Integer> {
     @Mixin
     private final FencingTokenOptions token = new FencingTokenOptions();
 
-    @Parameters(index = "0", paramLabel = "KEY")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
     @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - reads standard input.")
@@ -41,7 +41,8 @@ public final class KvCasCommand implements Callable<Integer> {
             names = "--version",
             required = true,
             paramLabel = "N|absent",
-            description = "The expected version, as printed by get --version, or absent if the key must not exist.")
+            description =
+                    "Required. The expected version, as printed by get --version, or absent if the key must not exist.")
     private String version = "";
 
     public KvCasCommand(Invocation invocation) {

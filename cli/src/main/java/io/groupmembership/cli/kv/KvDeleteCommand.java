@@ -26,7 +26,7 @@ public final class KvDeleteCommand implements Callable<Integer> {
     @Mixin
     private final FencingTokenOptions token = new FencingTokenOptions();
 
-    @Parameters(paramLabel = "KEY")
+    @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
     @Option(names = "--version", paramLabel = "N", description = "Only if the key has this version.")

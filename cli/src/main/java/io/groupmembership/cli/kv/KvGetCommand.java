@@ -26,7 +26,7 @@ public final class KvGetCommand implements Callable<Integer> {
     @Mixin
     private final KeyOptions options = new KeyOptions();
 
-    @Parameters(paramLabel = "KEY")
+    @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
     @Option(names = "--version", description = "Print the version instead of the value.")

@@ -24,7 +24,7 @@ public final class KvPutCommand implements Callable<Integer> {
     @Mixin
     private final FencingTokenOptions token = new FencingTokenOptions();
 
-    @Parameters(index = "0", paramLabel = "KEY")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
     @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - reads standard input.")

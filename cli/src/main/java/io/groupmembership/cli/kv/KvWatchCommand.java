@@ -46,7 +46,7 @@ public final class KvWatchCommand implements Callable<Integer> {
     @Mixin
     private final KeyOptions options = new KeyOptions();
 
-    @Parameters(paramLabel = "KEY", arity = "0..1")
+    @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key.")
     private String key = "";
 
     @Option(names = "--prefix", description = "Watch all keys that begin with KEY; without KEY, the whole namespace.")

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
         description = "Show the limits of namespaces; with options, change them first.",
         footer = {
             "",
-            "Each limit of a namespace is its own, or else the default. The value unset",
-            "removes one. Exits with 4 if the cluster's resource on Kubernetes sets limits."
+            "Each limit of a namespace is its own, or else the default. The value unset "
+                    + "removes one. Exits with 4 if the cluster's resource on Kubernetes sets limits."
         })
 public final class LimitsCommand implements Callable<Integer> {
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,9})(Ki|Mi|Gi)?");

@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
         description = "Delete all groups and keys of a namespace, for good.",
         footer = {
             "",
-            "Its limits and its history stay. If its name is used again, views and tokens",
-            "continue above the earlier ones. Exits with 4 if it has members."
+            "Its limits and its history stay. If its name is used again, views and tokens "
+                    + "continue above the earlier ones. Exits with 4 if it has members."
         })
 final class NamespacesDeleteCommand implements Callable<Integer> {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -49,7 +49,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "NAMESPACE")
+    @Parameters(paramLabel = "NAMESPACE", description = "The namespace to delete.")
     private String namespace = "";
 
     @Option(names = "--evict", description = "Evict its members first, and wait until they are fenced.")

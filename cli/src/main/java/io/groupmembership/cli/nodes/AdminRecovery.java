@@ -45,7 +45,7 @@ public final class AdminRecovery {
 
     /** Asks the survivor, and every other node in its configuration. */
     public static AdminRecovery observe(Connector connector, String admin) {
-        return new AdminRecovery(new AdminApi(connector), ChangeOptions.address("--admin", admin));
+        return new AdminRecovery(new AdminApi(connector), NodesChangeCommand.address("--admin", admin));
     }
 
     private LostNode observe(RaftState.Peer peer) {

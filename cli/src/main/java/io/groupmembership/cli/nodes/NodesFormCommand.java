@@ -37,7 +37,7 @@ final class NodesFormCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "The node's id, such as node-1.")
     private String nodeId = "";
 
-    @Option(names = "--at", required = true, paramLabel = "HOST:PORT", description = "The node's admin port.")
+    @Option(names = "--at", required = true, paramLabel = "HOST:PORT", description = "Required. The node's admin port.")
     private String at = "";
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster (default groupmembership).")
@@ -58,7 +58,7 @@ final class NodesFormCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         AdminApi api = new AdminApi(tls.connector(invocation, Optional.empty()));
-        URI node = api.url(ChangeOptions.address("--at", at));
+        URI node = api.url(NodesChangeCommand.address("--at", at));
         RaftState state = api.requiredState(node);
         if (!state.nodeId().equals(nodeId)) {
             throw new CliFailure(ExitCode.CONFLICT, "the node at " + at + " is " + state.nodeId() + ", not " + nodeId);

@@ -42,7 +42,7 @@ public final class ServerOptions {
     @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)
     private final TlsOptions tls = new TlsOptions();
 
-    @ArgGroup(validate = false, order = 91, heading = "%nOn Kubernetes, instead of the options above:%n")
+    @ArgGroup(validate = false, order = 91, heading = "%nOn Kubernetes, instead of --server and the TLS options:%n")
     private final KubernetesOptions kubernetes = new KubernetesOptions();
 
     /**

@@ -8,6 +8,7 @@ import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.ServerList;
 import io.groupmembership.cli.kubernetes.AdminPort;
+import io.groupmembership.cli.kubernetes.ClusterOption;
 import io.groupmembership.cli.local.LocalNodesEditor;
 import io.groupmembership.cli.nodes.AdminOptions;
 import io.groupmembership.cli.show.DurationText;
@@ -33,8 +34,9 @@ import picocli.CommandLine.Option;
         description = "Turn on all features of the release that the nodes run.",
         footer = {
             "",
-            "Raises the format level, so that no feature needs all nodes later. This ends the way back to an older",
-            "release. It changes nothing if a node is older, holds the level, or does not answer."
+            "Raises the format level, so that no feature needs all nodes later. This ends the way back to an older "
+                    + "release. It changes nothing if a node is older, holds the level, or does not answer.",
+            "With --kubernetes, kubectl must be allowed to read the operator's Secret, and to forward a port."
         })
 public final class CompleteUpgradeCommand implements Callable<Integer> {
     private static final Request COMPLETE = new Request("POST", "/v1/raft/upgrade", Map.of(), new byte[0]);
@@ -44,15 +46,8 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
     @Mixin
     private final AdminOptions machines = new AdminOptions();
 
-    @Option(
-            names = "--kubernetes",
-            paramLabel = "[NAMESPACE/]CLUSTER",
-            description = "The GroupMembershipCluster. kubectl must be allowed to read its operator's Secret, and to"
-                    + " forward a port. Default: $GM_KUBERNETES.")
-    private Optional<String> kubernetes = Optional.empty();
-
-    @Option(names = "--context", paramLabel = "NAME", description = "A kubeconfig context (default: the current one).")
-    private Optional<String> context = Optional.empty();
+    @Mixin
+    private final ClusterOption kubernetes = new ClusterOption();
 
     @Option(
             names = "--timeout",
@@ -82,18 +77,18 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
 
     private CompletedUpgrade complete() throws IOException {
         boolean here = machines.isGiven();
-        if (here && (kubernetes.isPresent() || context.isPresent())) {
+        if (here && kubernetes.isGiven()) {
             throw new CliFailure(
                     ExitCode.USAGE, "--kubernetes: finds the nodes by itself: omit --admin, --data and TLS options");
         }
         List<String> admin = machines.addresses();
-        Optional<String> cluster = here ? Optional.empty() : kubernetes.or(() -> invocation.variable("GM_KUBERNETES"));
+        Optional<String> cluster = here ? Optional.empty() : kubernetes.nameOrDefault(invocation);
         if (cluster.isPresent()) {
-            try (AdminPort port = AdminPort.ofAnyNode(invocation, cluster.get(), context)) {
+            try (AdminPort port = AdminPort.ofAnyNode(kubernetes.kubectl(invocation), cluster.get())) {
                 return send(port.connector(), List.of(port.server()));
             }
         }
-        if (context.isPresent()) {
+        if (kubernetes.hasContext()) {
             throw new CliFailure(ExitCode.USAGE, "--kubernetes: is required with --context");
         }
         if (!admin.isEmpty()) {

@@ -14,12 +14,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options of all commands that change the nodes; runs them and shows the result. */
-final class ChangeOptions {
+/** The base of the commands that change a cluster's nodes. It runs the change, and prints each step and the result. */
+abstract class NodesChangeCommand implements Callable<Integer> {
+    private final Invocation invocation;
+    private final ChangePlan.Change change;
+
     @Parameters(paramLabel = "NODE", description = "The node's id, such as node-4.")
     private String nodeId = "";
 
@@ -40,13 +44,19 @@ final class ChangeOptions {
             description = "The output format.")
     private OutputFormat output = OutputFormat.table;
 
-    /**
-     * Runs a change; returns the exit status.
-     *
-     * @param at the admin port of the joining process, if given
-     */
-    int run(Invocation invocation, ChangePlan.Change change, Optional<String> at)
-            throws IOException, InterruptedException {
+    NodesChangeCommand(Invocation invocation, ChangePlan.Change change) {
+        this.invocation = invocation;
+        this.change = change;
+    }
+
+    /** Returns the admin port of the joining process, if the command line names one. */
+    Optional<String> newNodeAddress() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Optional<String> at = newNodeAddress();
         Names.memberIdProblem(nodeId).ifPresent(phrase -> {
             throw new CliFailure(ExitCode.USAGE, "NODE '" + nodeId + "' " + phrase);
         });
@@ -61,17 +71,10 @@ final class ChangeOptions {
             }
             List<HostPort> nodes =
                     admin.stream().map(text -> address("--admin", text)).toList();
-            AdminApi api = new AdminApi(machines.connector(invocation));
-            return run(invocation, api, change, new NodeHosting.Remote(nodes), address);
+            return run(new NodeHosting.Remote(nodes), address);
         }
         try (LocalNodesEditor local = LocalNodesEditor.begin(machines.directory(invocation))) {
-            AdminApi api = new AdminApi(machines.connector(invocation));
-            return run(
-                    invocation,
-                    api,
-                    change,
-                    new LocalHosting(local, change == ChangePlan.Change.ADD && at.isEmpty()),
-                    address);
+            return run(new LocalHosting(local, change == ChangePlan.Change.ADD && at.isEmpty()), address);
         }
     }
 
@@ -83,9 +86,8 @@ final class ChangeOptions {
         }
     }
 
-    private int run(
-            Invocation invocation, AdminApi api, ChangePlan.Change change, NodeHosting hosting, Optional<HostPort> at)
-            throws IOException, InterruptedException {
+    private int run(NodeHosting hosting, Optional<HostPort> at) throws IOException, InterruptedException {
+        AdminApi api = new AdminApi(machines.connector(invocation));
         boolean json = output == OutputFormat.json;
         ChangeExecutor run = new ChangeExecutor(
                 api, change, nodeId, hosting, new ChangeObserver(api, hosting, nodeId, at), timeout, step -> {
