@@ -23,9 +23,9 @@ import org.apache.helix.participant.statemachine.StateModelInfo;
 import org.apache.helix.participant.statemachine.Transition;
 
 /**
- * The worker of {@code gm bench peers shards}. It prints the shards on which it may work whenever they change, and after
- * a pause. Arguments: {@code COUNT gm}, {@code COUNT helix SERVERS CLUSTER ID LOCK_FILE} or
- * {@code COUNT controller SERVERS CLUSTER}.
+ * The worker of {@code gm bench peers shards}. It prints the shards on which it may work whenever they change, and
+ * after a pause. Arguments: {@code COUNT gm}, {@code COUNT helix SERVERS CLUSTER ID LOCK_FILE} or {@code COUNT
+ * controller SERVERS CLUSTER}.
  */
 public final class Sharder {
     private static final String MODEL = "LeaderStandby";

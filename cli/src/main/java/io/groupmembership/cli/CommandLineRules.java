@@ -1,5 +1,6 @@
 package io.groupmembership.cli;
 
+import io.groupmembership.cli.http.ApiPath;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 final class CommandLineRules {
     private static final Pattern OPTION = Pattern.compile("--?\\p{Alpha}.*", Pattern.DOTALL);
-    private static final int MAX_SHOWN_CHARACTERS = 80;
 
     private CommandLineRules() {}
 
@@ -81,7 +81,7 @@ final class CommandLineRules {
     }
 
     private static String unmatched(UnmatchedArgumentException e, String word) {
-        String shown = "'" + printable(word) + "'";
+        String shown = "'" + ApiPath.printable(word) + "'";
         boolean option = OPTION.matcher(word).matches();
         // picocli suggests the most similar command first, but options with the same beginning in any order
         String suggestion = (option
@@ -102,10 +102,5 @@ final class CommandLineRules {
 
     private static int lengthDifference(String name, String word) {
         return Math.abs(name.length() - word.length());
-    }
-
-    private static String printable(String word) {
-        String shown = word.length() > MAX_SHOWN_CHARACTERS ? word.substring(0, MAX_SHOWN_CHARACTERS) + "…" : word;
-        return shown.replaceAll("\\p{Cntrl}", "?");
     }
 }

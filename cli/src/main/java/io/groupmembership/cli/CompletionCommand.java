@@ -33,9 +33,9 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (shell == Shell.zsh) {
-            invocation.out().println("autoload -U +X compinit && compinit");
+            invocation.print("autoload -U +X compinit && compinit");
         }
-        invocation.out().println(AutoComplete.bash("gm", GmCommand.commandLine(invocation)));
+        invocation.print(AutoComplete.bash("gm", GmCommand.commandLine(invocation)));
         return ExitCode.OK;
     }
 }

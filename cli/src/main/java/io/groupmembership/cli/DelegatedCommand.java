@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** A command that the launcher runs itself; here it only appears in the help text. */
+/** Stands for a command that the script {@code gm} runs itself or passes to another jar, so that the help lists it. */
 @Command
 final class DelegatedCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -21,10 +21,8 @@ final class DelegatedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        invocation
-                .err()
-                .println("error: run this through the launcher: " + invocation.command() + " " + name + " "
-                        + String.join(" ", ignored));
+        invocation.printErr("error: run this through the launcher: " + invocation.command() + " " + name + " "
+                + String.join(" ", ignored));
         return ExitCode.USAGE;
     }
 }

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -73,7 +74,7 @@ public final class GmCommand implements Callable<Integer> {
         return run(invocation, commands(invocation), arguments);
     }
 
-    /** The same for a program with its own set of commands, keyed by name. */
+    /** Runs one command line of a program that has its own set of commands, keyed by name. */
     public static int run(Invocation invocation, Map<String, Supplier<Object>> commands, String... arguments) {
         Map<String, Supplier<Object>> needed = new LinkedHashMap<>(commands);
         // creating all commands takes longer than running one: if one is named, create only that
@@ -93,7 +94,7 @@ public final class GmCommand implements Callable<Integer> {
     /** Fails if output could not be written, for example because the disk is full. */
     private static int checkOutput(Invocation invocation, StandardOutput output) {
         Optional<String> failure = output.failure();
-        failure.ifPresent(reason -> invocation.err().println("error: can't write to standard output: " + reason));
+        failure.ifPresent(reason -> invocation.printErr("error: can't write to standard output: " + reason));
         return failure.isPresent() ? ExitCode.ERROR : ExitCode.OK;
     }
 
@@ -104,11 +105,13 @@ public final class GmCommand implements Callable<Integer> {
 
     private static Map<String, Supplier<Object>> commands(Invocation invocation) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        BiConsumer<String, String> delegate =
+                (name, description) -> commands.put(name, () -> delegated(invocation, name, description));
         commands.put("up", () -> new UpCommand(invocation));
         commands.put("down", () -> new DownCommand(invocation));
         commands.put("status", () -> new StatusCommand(invocation));
         commands.put("check", () -> CheckCommand.commandLine(invocation));
-        commands.put("join", () -> delegated(invocation, "join", "Join a group for as long as this command runs."));
+        delegate.accept("join", "Join a group for as long as this command runs.");
         commands.put("drain", () -> new DrainCommand(invocation));
         commands.put("lead", () -> new LeadCommand(invocation));
         commands.put("leave", () -> new LeaveCommand(invocation));
@@ -134,59 +137,32 @@ public final class GmCommand implements Callable<Integer> {
         commands.put("restore", () -> new RestoreCommand(invocation));
         commands.put("recover", () -> new RecoverCommand(invocation));
         commands.put("team-role", () -> new TeamRoleCommand(invocation));
-        commands.put(
-                "bench",
-                () -> delegated(
-                        invocation,
-                        "bench",
-                        "Measure a cluster: joins, reads, fan-out, agents, many members, disk use."));
+        delegate.accept("bench", "Measure a cluster: joins, reads, fan-out, agents, many members, disk use.");
         commands.put("completion", () -> new CompletionCommand(invocation));
-        commands.put("help", () -> delegated(invocation, "help", "Show the help of a command: gm help kv put."));
+        delegate.accept("help", "Show the help of a command: gm help kv put.");
         commands.put("version", () -> new VersionCommand(invocation));
         if (!invocation.isInstalled()) {
-            commands.putAll(commandsOfCheckout(invocation));
+            addCheckoutCommands(delegate);
         }
         commands.put("rehearse", () -> new RehearseCommand(invocation));
         return commands;
     }
 
-    /** The commands that need the sources. */
-    private static Map<String, Supplier<Object>> commandsOfCheckout(Invocation invocation) {
-        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("build", () -> delegated(invocation, "build", "Build now, even if nothing has changed."));
-        commands.put("docs", () -> delegated(invocation, "docs", "Build the manual as a site with search."));
-        commands.put(
-                "test",
-                () -> delegated(invocation, "test", "Run the tests: gm test [--fast | --rest | --all] [suite]."));
-        commands.put(
+    /** Adds the commands that need the sources, each by its name and description. */
+    private static void addCheckoutCommands(BiConsumer<String, String> delegate) {
+        delegate.accept("build", "Build now, even if nothing has changed.");
+        delegate.accept("docs", "Build the manual as a site with search.");
+        delegate.accept("test", "Run the tests: gm test [--fast | --rest | --all] [suite].");
+        delegate.accept(
                 "simulate",
-                () -> delegated(
-                        invocation,
-                        "simulate",
-                        "Test the protocol in a simulator with faults: gm simulate [--seeds N] [--from S]"
-                                + " [--minutes M] [--only KIND] [--seed S]."));
-        commands.put(
-                "soak",
-                () -> delegated(
-                        invocation,
-                        "soak",
-                        "Run long tests with faults: gm soak [--minutes M] [fleet] [chaos] [simulator]."));
-        commands.put(
+                "Test the protocol in a simulator with faults: gm simulate [--seeds N] [--from S]"
+                        + " [--minutes M] [--only KIND] [--seed S].");
+        delegate.accept("soak", "Run long tests with faults: gm soak [--minutes M] [fleet] [chaos] [simulator].");
+        delegate.accept(
                 "kube",
-                () -> delegated(
-                        invocation,
-                        "kube",
-                        "Start or stop a Kubernetes cluster in containers, with everything installed: gm kube up|down."));
-        commands.put(
-                "push",
-                () -> delegated(
-                        invocation,
-                        "push",
-                        "Build the images and charts, and push them to your registry: gm push REGISTRY."));
-        commands.put(
-                "package",
-                () -> delegated(invocation, "package", "Build the release files: archives, images and charts."));
-        return commands;
+                "Start or stop a Kubernetes cluster in containers, with everything installed: gm kube up|down.");
+        delegate.accept("push", "Build the images and charts, and push them to your registry: gm push REGISTRY.");
+        delegate.accept("package", "Build the release files: archives, images and charts.");
     }
 
     private static CommandLine commandLine(Invocation invocation, Map<String, Supplier<Object>> commands) {
@@ -210,12 +186,12 @@ public final class GmCommand implements Callable<Integer> {
 
     private static int reportFailure(Invocation invocation, Exception e) {
         if (e instanceof CliFailure failure) {
-            invocation.err().println("error: " + failure.line());
+            invocation.printErr("error: " + failure.line());
             return failure.exitCode();
         }
         // with a reason, the message says everything, such as "a -> b: No space left on device"
         boolean plain = e instanceof FileSystemException file && file.getReason() != null;
-        invocation.err().println("error: " + (plain ? e.getMessage() : e));
+        invocation.printErr("error: " + (plain ? e.getMessage() : e));
         if (invocation.environment().containsKey("GM_DEBUG")) {
             e.printStackTrace(invocation.err());
         }
@@ -223,10 +199,8 @@ public final class GmCommand implements Callable<Integer> {
     }
 
     private static int reportUsageError(Invocation invocation, ParameterException e, List<String> arguments) {
-        invocation
-                .err()
-                .println("error: " + CommandLineRules.problem(e, arguments) + ": see "
-                        + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
+        invocation.printErr("error: " + CommandLineRules.problem(e, arguments) + ": see "
+                + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }
 }

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param environment the environment variables
  * @param in standard input
  * @param out standard output, for results
- * @param err standard error, for errors and remarks
+ * @param err standard error, for errors and warnings
  */
 public record Invocation(
         Path home,
@@ -35,10 +35,10 @@ public record Invocation(
         InputStream in,
         PrintStream out,
         PrintStream err) {
-    /** How help texts refer to {@link #defaultDataDirectory}. */
-    public static final String DEFAULT_DATA_DIRECTORY = "${sys:gm.data:-.gm/local}";
+    /** The description of {@code --data}, which names {@link #defaultDataDirectory}. */
+    public static final String DATA_HELP = "The directory of the cluster (default ${sys:gm.data:-.gm/local}).";
 
-    /** In a checkout. */
+    /** Creates the environment of a gm that runs from a source checkout. */
     public Invocation(Path home, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
         this(home, dataOfCheckout(home), "./gm", environment, in, out, err);
     }
@@ -62,7 +62,7 @@ public record Invocation(
                 errors());
     }
 
-    /** The same with other streams. */
+    /** Returns a copy that uses other standard streams. */
     Invocation withStreams(InputStream otherIn, PrintStream otherOut, PrintStream otherErr) {
         return new Invocation(home, defaultDataDirectory, command, environment, otherIn, otherOut, otherErr);
     }
@@ -85,6 +85,16 @@ public record Invocation(
     /** The value of an environment variable; empty if it is unset or blank. */
     public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(text -> !text.isBlank());
+    }
+
+    /** Prints a line of the result to standard output. */
+    public void print(String line) {
+        out.println(line);
+    }
+
+    /** Prints an error, a warning or a note to standard error. */
+    public void printErr(String line) {
+        err.println(line);
     }
 
     /** Fails unless the user answers yes. */

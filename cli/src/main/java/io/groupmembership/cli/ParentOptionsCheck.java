@@ -2,7 +2,10 @@ package io.groupmembership.cli;
 
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Options before a subcommand go to its parent. A deletion that ignored them would hit another namespace or cluster. */
+/**
+ * Refuses options that precede a subcommand. They go to the parent command, and a deletion that ignored them would hit
+ * another namespace or cluster.
+ */
 public final class ParentOptionsCheck {
     private ParentOptionsCheck() {}
 

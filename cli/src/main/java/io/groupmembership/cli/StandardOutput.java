@@ -76,7 +76,7 @@ public final class StandardOutput extends PrintStream {
         }
     }
 
-    /** {@code poll} without a time limit; it always reports a closed pipe. False if the system can't tell. */
+    /** Blocks in {@code poll}, which always reports a closed pipe. Returns false if the system can't tell. */
     @SuppressWarnings("restricted")
     private static boolean awaitReaderGone() {
         try (Arena arena = Arena.ofConfined()) {

@@ -1,6 +1,5 @@
 package io.groupmembership.cli;
 
-import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -26,13 +25,10 @@ final class VersionCommand implements Callable<Integer> {
         String version =
                 Objects.requireNonNullElse(VersionCommand.class.getPackage().getImplementationVersion(), "unpackaged");
         String home = System.getProperty("java.home");
-        invocation
-                .out()
-                .println(
-                        output.isJson()
-                                ? Json.pretty(
-                                        new Versions(version, Runtime.version().toString(), home))
-                                : "gm " + version + ", Java " + Runtime.version() + ", at " + home);
+        output.print(
+                invocation,
+                new Versions(version, Runtime.version().toString(), home),
+                "gm " + version + ", Java " + Runtime.version() + ", at " + home);
         return ExitCode.OK;
     }
 }

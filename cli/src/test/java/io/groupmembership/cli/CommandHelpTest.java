@@ -69,11 +69,10 @@ class CommandHelpTest {
                 .forEach(command -> assertThat(command.getUsageMessage(CommandLine.Help.Ansi.OFF)
                                 .lines()
                                 .filter(line -> line.matches("  (-\\w,|   ) --.*"))
-                                .map(line ->
-                                        line.substring(6).replace("[no-]", "").split("[= ]", 2)[0]))
+                                .map(line -> line.strip().replace("[no-]", "").split("[=, ]", 2)[0]))
                         .containsExactlyInAnyOrderElementsOf(command.getCommandSpec().options().stream()
                                 .filter(option -> !option.hidden())
-                                .map(option -> option.longestName())
+                                .map(option -> option.shortestName())
                                 .distinct()
                                 .toList()));
     }

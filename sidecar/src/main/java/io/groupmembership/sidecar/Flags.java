@@ -12,20 +12,17 @@ final class Flags {
         code. With --while-leader, the COMMAND runs on one member at a time. Arguments
         override environment variables.
 
+        Examples:
+          gm join payments --id worker-1 -- ./worker
+          gm join jobs --while-leader --check http://127.0.0.1:8080/health -- ./scheduler
+          gm join crawlers --per-shard -- ./crawl
+          gm join backup --while-leader --or-skip --hold 1m -- ./backup
+          gm join web --id server-1 --heartbeat tcp --address 10.0.0.7:80
+
+        Options:
           --group GROUP                 the same as the argument GROUP                 GM_GROUP
           --id ID                       the member's name (default: the host name,     GM_MEMBER_ID
                                         which only one process per host can use)
-          --namespace NAMESPACE         (default: default)                             GM_NAMESPACE
-          --server URL[,URL...]         the nodes: http://host:port, or host:port.     GM_SERVER
-                                        Behind a proxy, a path may follow the port
-                                        (default: http://127.0.0.1:7701, 7702 and 7703)
-          --ca FILE                     the CAs to trust for https:// nodes (PEM)      GM_CA
-          --server-name NAME            the name in their certificates, if it is not   GM_SERVER_NAME
-                                        the host of the URL
-          --certificate FILE            this agent's client certificate, and its       GM_CERTIFICATE
-          --key FILE                    private key (PEM); or                          GM_KEY
-          --token-file FILE             a bearer token. All these files are reloaded   GM_TOKEN_FILE
-                                        when they change
           --address HOST:PORT           the application's address                      GM_ADDRESS
                                         (default: the heartbeat address)
           --heartbeat udp|tcp|http      who answers heartbeats. udp: this agent. tcp,  GM_HEARTBEAT
@@ -66,7 +63,6 @@ final class Flags {
                                         this member. wait: join again when the name is
                                         free, for agents that would be restarted anyway
                                         (default: exit)
-          -h, --help                    show this help
 
         Only on the leader:
           --while-leader                start the COMMAND when the member gets the     GM_WHILE_LEADER (true)
@@ -110,12 +106,19 @@ final class Flags {
           --check-start DURATION        until the first pass, failures count only      GM_CHECK_START
                                         after this time (default: 30s)
 
-        Examples:
-          gm join payments --id worker-1 -- ./worker
-          gm join jobs --while-leader --check http://127.0.0.1:8080/health -- ./scheduler
-          gm join crawlers --per-shard -- ./crawl
-          gm join backup --while-leader --or-skip --hold 1m -- ./backup
-          gm join web --id server-1 --heartbeat tcp --address 10.0.0.7:80
+        Common options:
+          --namespace NAMESPACE         (default: default)                             GM_NAMESPACE
+          --server URL[,URL...]         the nodes: http://host:port, or host:port.     GM_SERVER
+                                        Behind a proxy, a path may follow the port
+                                        (default: http://127.0.0.1:7701, 7702 and 7703)
+          --ca FILE                     the CAs to trust for https:// nodes (PEM)      GM_CA
+          --server-name NAME            the name in their certificates, if it is not   GM_SERVER_NAME
+                                        the host of the URL
+          --certificate FILE            this agent's client certificate, and its       GM_CERTIFICATE
+          --key FILE                    private key (PEM); or                          GM_KEY
+          --token-file FILE             a bearer token. All these files are reloaded   GM_TOKEN_FILE
+                                        when they change
+          -h, --help                    show this help
 
         An agent retries until a node answers. Without an agent, gm join gives up after 30 s.
 

@@ -49,7 +49,7 @@ final class BenchAgent implements MemberPool.Member {
         private final HeartbeatResponder heartbeats;
         private final SecureRandom random = new SecureRandom();
 
-        /** @param nodes by memberId */
+        /** @param nodes returns the list of nodes for a member id */
         SharedContext(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) {
             this.nodes = nodes;
             this.heartbeats = heartbeats;
@@ -78,7 +78,7 @@ final class BenchAgent implements MemberPool.Member {
             warn(text);
         }
 
-        /** Each agent has its own, because agents don't share TLS sessions. */
+        /** Creates a list of nodes for one agent. Each has its own, because agents don't share TLS sessions. */
         private static NodeList nodes(ServerOptions.Target target) {
             Connector connector = target.connector();
             List<ServerUrl> urls = target.servers().stream()
@@ -98,7 +98,7 @@ final class BenchAgent implements MemberPool.Member {
     private final long memberHash;
     private final Thread thread;
 
-    /** Begins to join. */
+    /** Starts the agent, which joins in the background. */
     BenchAgent(SharedContext context, BenchGroup group, String memberId) {
         this.context = context;
         NodeList nodes = context.nodes.apply(memberId);
@@ -124,7 +124,7 @@ final class BenchAgent implements MemberPool.Member {
         });
     }
 
-    /** Waits until it has its lease and its stream. */
+    /** Waits until the agent has its lease and its stream. */
     BenchAgent awaitJoined() throws InterruptedException {
         await("join", BenchAgent::isServed);
         return this;

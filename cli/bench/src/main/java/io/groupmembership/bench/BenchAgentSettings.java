@@ -9,7 +9,7 @@ import io.groupmembership.sidecar.rules.WhileLeaderController;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The options of {@code gm join GROUP --id ID}. */
+/** Gives a {@link BenchAgent} the settings of {@code gm join GROUP --id ID}. */
 record BenchAgentSettings(String group, String memberId, int nodeCount) implements AgentSettings {
     @Override
     public String memberName() {

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "Exits with 1 if an agent was fenced or removed."
         })
 final class BenchAgentsCommand implements Callable<Integer> {
-    /** Each takes 64 kB here, and the old generation of this program has 2 GiB. */
+    /** Each agent takes 64 kB in this process, and the old generation of this program has 2 GiB. */
     private static final int MAX_MEMBERS = 20_000;
 
     private static final int WARM_UP_MEMBERS = 200;

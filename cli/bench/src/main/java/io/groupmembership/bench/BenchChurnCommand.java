@@ -52,10 +52,7 @@ final class BenchChurnCommand implements Callable<Integer> {
     @Option(names = "--every", paramLabel = "SECONDS", description = "How often to measure the disk (default 1).")
     private int everySeconds = 1;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of the cluster (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
     private Optional<Path> data = Optional.empty();
 
     @Option(names = "--csv", paramLabel = "FILE", description = "Write the measured sizes to this file.")

@@ -73,7 +73,7 @@ final class BenchFillCommand implements Callable<Integer> {
             options.show(invocation, List.of(result), more);
             invocation.out().flush();
             if (holdSeconds > 0) {
-                invocation.err().println("answering heartbeats for " + holdSeconds + " s");
+                invocation.printErr("answering heartbeats for " + holdSeconds + " s");
                 Thread.sleep(Duration.ofSeconds(holdSeconds));
             }
             return inView == rounded ? ExitCode.OK : ExitCode.ERROR;

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders) {
     static final Policy SLOW_HEARTBEATS = new Policy(60_000L, 10, Limits.MAX_MEMBERS);
 
-    /** The default heartbeats, to measure those. */
+    /** A policy with the default heartbeats, for measuring their cost. */
     static final Policy DEFAULT_HEARTBEATS = new Policy(null, null, Limits.MAX_MEMBERS);
 
     /** The most ended members that nodes accept in one request. */
@@ -96,8 +96,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders
 
     /** Reads the view, linearizably. */
     View view(ApiClient client) {
-        return Json.read(
-                ApiErrors.requireSuccess(client.send(Request.get(path()))).body(), View.class);
+        return client.get(path(), View.class);
     }
 
     /** Joins a member without an agent. */
@@ -120,7 +119,9 @@ record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders
         return () -> ApiErrors.requireSuccess(client.send(Request.write("DELETE", own, null)));
     }
 
-    /** One join; its slots are the request's number (in the idempotency key) and the member's number, twice. */
+    /**
+     * Builds a single join. Its slots are the request's number (in the idempotency key) and the member's number, twice.
+     */
     RequestTemplate join(URI server) {
         return RequestTemplate.of(
                 "POST", pathAt(server) + "/members", server.getAuthority(), with(idempotencyKey()), member());
@@ -133,7 +134,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders
         return RequestTemplate.of("POST", pathAt(server) + "/members", server.getAuthority(), authHeaders, body);
     }
 
-    /** The removal of such a member. */
+    /** Builds the request that removes a member of {@link #plainJoin}. */
     RequestTemplate leave(URI server) {
         return RequestTemplate.of(
                 "DELETE",
@@ -143,7 +144,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders
                 "");
     }
 
-    /** Many joins; after the request's number, two slots for each member. */
+    /** Builds a batch of joins. The first slot is the request's number, and two follow for each member. */
     RequestTemplate batch(URI server, int members) {
         String body = "{\"members\":[" + String.join(",", java.util.Collections.nCopies(members, member())) + "]}";
         return RequestTemplate.of(

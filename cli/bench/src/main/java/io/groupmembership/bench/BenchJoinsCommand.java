@@ -92,7 +92,7 @@ final class BenchJoinsCommand implements Callable<Integer> {
             JoinWorkload once = JoinWorkload.once(measured, heartbeats.keys(), maxJoins);
             result = new ClosedLoopLoad(servers, count).run(name, Duration.ZERO, options.measured(), work(once, size));
         }
-        invocation.err().println(": " + Math.round(result.perSecond()) + " a second");
+        invocation.printErr(": " + Math.round(result.perSecond()) + " a second");
         cleanUp(warming, client);
         cleanUp(measured, client);
         return result;
@@ -117,13 +117,13 @@ final class BenchJoinsCommand implements Callable<Integer> {
                 new HeartbeatResponder(servers.servers().getFirst())) {
             group = BenchGroup.create(client, heartbeats.address());
             OpenLoopLoad loop = new OpenLoopLoad(servers, group, heartbeats.keys());
-            invocation.err().println("joining " + perSecond + " members a second to " + group.name());
+            invocation.printErr("joining " + perSecond + " members a second to " + group.name());
             BenchResult result = loop.run(perSecond, options.measured());
             verdict = loop.verify(group.view(client));
             options.show(invocation, List.of(result), Map.of("verdict", verdict));
         }
         if (!verdict.isGood()) {
-            invocation.err().println("error: the view does not contain every acknowledged join exactly once");
+            invocation.printErr("error: the view does not contain every acknowledged join exactly once");
         }
         cleanUp(group, client);
         return verdict.isGood() ? ExitCode.OK : ExitCode.ERROR;

@@ -48,7 +48,7 @@ final class BenchReadsCommand implements Callable<Integer> {
             new ClosedLoopLoad(servers, 1).run("joins", Duration.ZERO, SET_UP_TIMEOUT, joins::single);
             List<BenchResult> results = new ArrayList<>();
             for (int count : clients) {
-                invocation.err().println("measuring reads, " + Plural.of(count, "client"));
+                invocation.printErr("measuring reads, " + Plural.of(count, "client"));
                 results.add(new ClosedLoopLoad(servers, count)
                         .run("reads", options.warmUp(), options.measured(), s -> JoinWorkload.reading(group, s)));
             }

@@ -72,7 +72,7 @@ final class BenchWatchCommand implements Callable<Integer> {
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(options.target(invocation).servers().getFirst())) {
             for (int count : watchers) {
-                invocation.err().println("measuring the fan-out to " + count + " watchers");
+                invocation.printErr("measuring the fan-out to " + count + " watchers");
                 results.add(measure(options.client(invocation), heartbeats, count));
             }
         }

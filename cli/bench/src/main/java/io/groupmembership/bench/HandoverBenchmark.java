@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
-/** Two agents in a group of their own, whose leader is drained again and again. */
+/** Measures how long a handover of the lead takes, by repeatedly draining the leader of a group of two agents. */
 final class HandoverBenchmark {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 

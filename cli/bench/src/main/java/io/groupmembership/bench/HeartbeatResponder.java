@@ -27,18 +27,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the heartbeats of all the load tool's members, so that none is removed while it runs. Agents get their
- * datagrams. For other members it answers pings and probes with an authentic seal: they have no lease of their own, so
+ * datagrams. For other members it answers pings and probes with a valid HMAC: they have no lease of their own, so
  * they need neither confirmations nor the order of pings.
  */
 final class HeartbeatResponder implements AutoCloseable {
-    /** Waking up for each ping would take processor time from the nodes, which real members on other machines don't. */
+    /**
+     * How long pings accumulate before they are read. Waking up for each ping would take processor time from the nodes,
+     * which real members on other machines don't.
+     */
     private static final long LINGER_NANOS = 1_000_000;
 
     private final DatagramChannel channel;
     private final Selector selector = Selector.open();
     private final MemberKeys keys = new MemberKeys();
 
-    /** By the hash of the member's name. */
+    /** The agents, by the hash of the member's name. */
     private final Map<Long, DatagramHandler> agents = new ConcurrentHashMap<>();
 
     /** As in the agent, a first ping that has overtaken the answer to the join waits for it. */
@@ -64,7 +67,7 @@ final class HeartbeatResponder implements AutoCloseable {
         return new HostPort(bound.getAddress().getHostAddress().split("%", 2)[0], bound.getPort()).toString();
     }
 
-    /** Sends nothing. */
+    /** Finds the local address that routes to a node, without sending anything. */
     private static InetAddress addressToward(URI node) throws IOException {
         HostPort place = ServerUrls.parse(node.toString(), false).places().getFirst();
         try (DatagramChannel probe = DatagramChannel.open()) {

@@ -28,13 +28,11 @@ final class JoinWorkload {
         return new JoinWorkload(group, keys, maxMembers, false);
     }
 
-    /** Joins the first {@code maxMembers} members again and again: an unlimited number of requests, but no more members. */
+    /**
+     * Joins the first {@code maxMembers} members again and again: an unlimited number of requests, but no more members.
+     */
     static JoinWorkload endless(BenchGroup group, MemberKeys keys, long maxMembers) {
         return new JoinWorkload(group, keys, maxMembers, true);
-    }
-
-    BenchGroup group() {
-        return group;
     }
 
     /** How many members have been requested so far. */

@@ -25,7 +25,7 @@ final class MemberPool {
     }
 
     interface Joiner {
-        /** Returns once it is a member. */
+        /** Starts a member, and returns once it has joined. */
         Member join(String memberId) throws InterruptedException;
     }
 

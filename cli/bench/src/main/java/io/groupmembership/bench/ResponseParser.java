@@ -149,7 +149,7 @@ final class ResponseParser {
         inSize = true;
     }
 
-    /** A line with the size in hexadecimal, and possibly an extension. */
+    /** Consumes one byte of the line that has the chunk's size in hexadecimal, and possibly an extension. */
     private int chunkSize(byte b, int at) throws IOException {
         int digit = Character.digit(b, 16);
         if (b == '\n') {

@@ -24,22 +24,24 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE TOKEN_DIRECTORY}. With the jars of an
- * earlier release first on the class path, they are that release's agents.
+ * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE TOKEN_DIRECTORY}. It calls the agent's
+ * internal classes, so it works only with an agent whose classes have the same names.
  *
  * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
  * that time, however slow the nodes are. {@code join} starts one whenever another has joined. The answer to each line
- * is three numbers: the joins so far, the members that lack a lease or a stream that they need, and
- * the leases lost so far.
+ * is three numbers: the joins so far, the members that lack a lease or a stream that they need, and the leases lost so
+ * far.
  */
 public final class ScriptedCrowd {
     private static final int GROUP_SIZE = 100;
     private static final int CALLERS = 32;
 
-    /** In a larger crowd, agents sleep through their heartbeats, to leave the CPU to the nodes. Released agents can't. */
+    /**
+     * In a larger crowd, agents sleep through their heartbeats, to leave the CPU to the nodes. Released agents can't.
+     */
     private static final int MAX_AWAKE = 10_000;
 
-    /** As in the sidecar. */
+    /** Agents get as long to leave as the sidecar does. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -2,6 +2,7 @@ package io.groupmembership.bench;
 
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.server.ServerOptions;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -32,7 +33,10 @@ final class WatcherPool implements AutoCloseable {
     private final Queue<Socket> encrypted = new ConcurrentLinkedQueue<>();
     private final ByteBuffer input = ByteBuffer.allocate(64 * 1024);
     private final AtomicInteger arrived = new AtomicInteger();
+
+    /** Counts the watchers whose stream ended or was refused. */
     private final AtomicInteger broken = new AtomicInteger();
+
     private final long[] arrivalNanos;
     private volatile boolean closed;
 
@@ -134,14 +138,9 @@ final class WatcherPool implements AutoCloseable {
     private void drop(SelectionKey key) {
         broken.incrementAndGet();
         key.cancel();
-        try {
-            key.channel().close();
-        } catch (IOException e) {
-            // it is closed anyway
-        }
+        closeQuietly(key.channel());
     }
 
-    /** Watchers whose stream ended or was refused. */
     int broken() {
         return broken.get();
     }
@@ -164,24 +163,20 @@ final class WatcherPool implements AutoCloseable {
     public void close() {
         closed = true;
         for (Socket socket : encrypted) {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                // it is closed anyway
-            }
+            closeQuietly(socket);
         }
         selector.wakeup();
         for (SelectionKey key : selector.keys().toArray(SelectionKey[]::new)) {
-            try {
-                key.channel().close();
-            } catch (IOException e) {
-                // it is closed anyway
-            }
+            closeQuietly(key.channel());
         }
+        closeQuietly(selector);
+    }
+
+    private static void closeQuietly(Closeable resource) {
         try {
-            selector.close();
+            resource.close();
         } catch (IOException e) {
-            // the connection is not used any more
+            // it is not used any more
         }
     }
 }

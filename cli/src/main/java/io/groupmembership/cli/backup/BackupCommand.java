@@ -62,10 +62,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--verify", description = "Only check the file and describe it; write nothing.")
     private boolean verify;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of the cluster (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
     private Optional<Path> data = Optional.empty();
 
     @Option(
@@ -137,7 +134,7 @@ public final class BackupCommand implements Callable<Integer> {
                                 : words);
         if (!output.isJson()) {
             invocation.out().flush();
-            source.warnings().forEach(warning -> invocation.err().println("warning: " + warning));
+            source.warnings().forEach(warning -> invocation.printErr("warning: " + warning));
         }
         return ExitCode.OK;
     }

@@ -81,7 +81,7 @@ final class BackupDownload extends BackupSource {
         throw failure == null ? new CliFailure(ExitCode.USAGE, "no node to ask") : failure;
     }
 
-    /** Tells a broken connection from a file that can't be written. */
+    /** Wraps the response body, so that a broken connection is not reported as a file that can't be written. */
     private static final class DownloadStream extends InputStream {
         private final URI node;
         private final InputStream body;

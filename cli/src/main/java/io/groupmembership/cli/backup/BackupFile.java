@@ -23,7 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 
-/** A backup on this machine. */
+/** Opens, verifies and describes backup files. */
 final class BackupFile {
     private static final String STANDARD = "-";
 
@@ -124,12 +124,8 @@ final class BackupFile {
     /** Checks a file on this machine, and prints what it is. */
     static void describe(Invocation invocation, Path file, OutputOption output) throws IOException {
         BackupHeader header = verify(invocation, file);
-        invocation
-                .out()
-                .println(
-                        output.isJson()
-                                ? Json.pretty(new Report(file.toString(), header, List.of()))
-                                : file + " is intact: " + summary(header));
+        output.print(
+                invocation, new Report(file.toString(), header, List.of()), file + " is intact: " + summary(header));
     }
 
     /** Describes a backup in one line. */

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where a backup comes from. It goes to a temporary file, readable only by its owner, which is flushed, checked and then
- * renamed: a file with the requested name is always complete.
+ * Where a backup comes from. It goes to a temporary file, readable only by its owner, which is flushed, checked and
+ * then renamed: a file with the requested name is always complete.
  */
 abstract class BackupSource {
     private static final String DRAFT = ".part";

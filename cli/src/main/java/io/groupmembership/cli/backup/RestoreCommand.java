@@ -162,18 +162,13 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         return (backup, _, epoch) -> {
             KubernetesRestore.Restored restored = new KubernetesRestore(
-                            kubernetes.kubectl(invocation),
-                            cluster,
-                            timeout,
-                            line -> invocation.err().println("  " + line))
+                            kubernetes.kubectl(invocation), cluster, timeout, line -> invocation.printErr("  " + line))
                     .run(backup, epoch);
-            invocation
-                    .out()
-                    .println(
-                            output.isJson()
-                                    ? Json.pretty(restored)
-                                    : "restored cluster " + restored.cluster() + " (" + restored.clusterId()
-                                            + "), recovery epoch " + epoch + ": " + restored.result());
+            output.print(
+                    invocation,
+                    restored,
+                    "restored cluster " + restored.cluster() + " (" + restored.clusterId() + "), recovery epoch "
+                            + epoch + ": " + restored.result());
         };
     }
 

@@ -3,9 +3,10 @@ package io.groupmembership.cli.certs;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.protocol.tls.Pem;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
@@ -124,7 +125,7 @@ public record CertificateDirectory(Path path) {
         }
         KeyedCertificate issued = authority.issue(request, now);
         PrivateFiles.makeDirectory(directory);
-        PrivateFiles.write(directory.resolve(BUNDLE), Pem.certificates(bundle()));
+        PrivateFiles.write(directory.resolve(BUNDLE), StrictPem.certificates(bundle()));
         PrivateFiles.writeSecret(directory.resolve(KEY), issued.keyPem());
         PrivateFiles.write(directory.resolve(CERTIFICATE), issued.certificatePem());
         return new Issued(name, issued.certificate());
@@ -209,14 +210,14 @@ public record CertificateDirectory(Path path) {
     }
 
     private void trust(List<X509Certificate> authorities) throws IOException {
-        String text = Pem.certificates(authorities);
+        String text = StrictPem.certificates(authorities);
         for (Issued each : issued()) {
             PrivateFiles.write(directory(each.name()).resolve(BUNDLE), text);
         }
         PrivateFiles.write(bundleFile(), text);
     }
 
-    /** The CA that the key here belongs to. */
+    /** Loads the CA whose private key is in this directory. */
     private CertificateAuthority authority() throws IOException {
         List<X509Certificate> bundle = bundle();
         Path keyFile = path.resolve(AUTHORITY_KEY);
@@ -225,7 +226,7 @@ public record CertificateDirectory(Path path) {
         }
         PrivateKey key;
         try {
-            key = io.groupmembership.protocol.tls.Pem.key(text(keyFile), "EC");
+            key = Pem.key(text(keyFile), "EC");
         } catch (GeneralSecurityException e) {
             throw new CliFailure(ExitCode.ERROR, keyFile + ": " + e.getMessage());
         }
@@ -244,7 +245,7 @@ public record CertificateDirectory(Path path) {
             throw new CliFailure(ExitCode.NOT_FOUND, file + " does not exist: gm certs init creates a CA");
         }
         try {
-            return io.groupmembership.protocol.tls.Pem.certificates(text(file));
+            return Pem.certificates(text(file));
         } catch (GeneralSecurityException e) {
             throw new CliFailure(ExitCode.ERROR, file + ": " + e.getMessage());
         }

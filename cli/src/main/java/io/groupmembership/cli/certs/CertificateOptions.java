@@ -80,10 +80,8 @@ final class CertificateOptions {
             List<Authority> authorities = certificateDirectory().bundle().stream()
                     .map(authority -> new Authority(until(authority)))
                     .toList();
-            invocation
-                    .out()
-                    .println(Json.pretty(new Report(
-                            certificateDirectory().path().toString(), certificates, authorities, remark.orElse(null))));
+            invocation.print(Json.pretty(new Report(
+                    certificateDirectory().path().toString(), certificates, authorities, remark.orElse(null))));
             return;
         }
         if (!certificates.isEmpty() || remark.isEmpty()) {

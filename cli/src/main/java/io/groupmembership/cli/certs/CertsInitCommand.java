@@ -95,7 +95,7 @@ final class CertsInitCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** For a node that clients reach by its id, by these hosts, or from the same machine. */
+    /** Builds the request for a node that clients reach by its id, by these hosts, or from the same machine. */
     static CertificateRequest node(String nodeId, List<String> hosts, Duration lifetime) {
         List<String> all = Stream.of(List.of(nodeId), hosts, LOOPBACK_HOSTS)
                 .flatMap(List::stream)

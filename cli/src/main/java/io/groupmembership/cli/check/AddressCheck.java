@@ -2,11 +2,8 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
-import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.show.Json;
-import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
@@ -42,8 +39,7 @@ final class AddressCheck {
 
     private static <T> Optional<T> read(ApiClient client, String path, Class<T> type) {
         try {
-            return Optional.of(Json.read(
-                    ApiErrors.requireSuccess(client.send(Request.get(path))).body(), type));
+            return Optional.of(client.get(path, type));
         } catch (CliFailure e) {
             return Optional.empty();
         }

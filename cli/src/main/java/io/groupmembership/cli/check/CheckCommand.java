@@ -47,10 +47,8 @@ public final class CheckCommand implements Callable<Integer> {
     int report(OutputOption format, List<Finding> findings) {
         boolean ok = findings.stream().noneMatch(Finding::isFailure);
         if (format.isJson() || output.isJson()) {
-            invocation
-                    .out()
-                    .println(Json.pretty(
-                            new Report(ok, findings.stream().map(Finding::shown).toList())));
+            invocation.print(Json.pretty(
+                    new Report(ok, findings.stream().map(Finding::shown).toList())));
         } else {
             Finding.print(findings, invocation.out());
         }

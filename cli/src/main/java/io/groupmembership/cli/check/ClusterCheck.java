@@ -3,13 +3,10 @@ package io.groupmembership.cli.check;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.groups.ProblemReport;
 import io.groupmembership.cli.http.ApiClient;
-import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
-import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.GroupProblems;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.Groups;
@@ -61,8 +58,8 @@ final class ClusterCheck {
         Nodes nodes;
         Groups groups;
         try {
-            nodes = read(client, ApiPath.NODES, Nodes.class);
-            groups = read(client, ApiPath.GROUPS, Groups.class);
+            nodes = client.get(ApiPath.NODES, Nodes.class);
+            groups = client.get(ApiPath.GROUPS, Groups.class);
         } catch (CliFailure e) {
             findings.add(Finding.failed(
                     "the nodes have no working majority: " + e.line(),
@@ -80,11 +77,6 @@ final class ClusterCheck {
         groups.groups().forEach(this::checkShards);
         findings.addAll(LimitsCheck.run(limits));
         findings.addAll(NamespaceCheck.run(client));
-    }
-
-    private static <T> T read(ApiClient client, String path, Class<T> type) {
-        return Json.read(
-                ApiErrors.requireSuccess(client.send(Request.get(path))).body(), type);
     }
 
     private void checkLiveNodes(List<Nodes.Node> nodes) {
@@ -111,7 +103,10 @@ final class ClusterCheck {
         }
     }
 
-    /** Only warnings: scripts rely on the exit code for the health of the nodes, not for that of applications. */
+    /**
+     * Reports the problems of groups, but never as failures: scripts rely on the exit code for the health of the nodes,
+     * not for that of applications.
+     */
     private void checkProblems(GroupProblems found) {
         for (GroupProblem one : found.problems().stream().limit(MAX_PROBLEMS).toList()) {
             String what = one.namespace() + "/" + one.group() + ": " + ProblemReport.line(one);

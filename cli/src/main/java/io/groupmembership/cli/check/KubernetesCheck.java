@@ -37,8 +37,8 @@ final class KubernetesCheck {
     }
 
     private record Deployment(
-            Metadata metadata, Spec spec, @Nullable Pods status) {
-        private record Spec(int replicas) {}
+            Metadata metadata, Replicas spec, @Nullable Pods status) {
+        private record Replicas(int replicas) {}
 
         private record Pods(int availableReplicas) {}
     }
@@ -107,7 +107,10 @@ final class KubernetesCheck {
         return minor;
     }
 
-    /** Kubernetes issue 136910 concerns pods whose native sidecar has a startup probe, as ours usually has. */
+    /**
+     * Warns of kubelets with Kubernetes issue 136910. It affects pods whose native sidecar has a startup probe, as ours
+     * usually has.
+     */
     private void checkKubelets() {
         List<String> faulty = kubectl(
                         "get",
@@ -128,7 +131,10 @@ final class KubernetesCheck {
         }
     }
 
-    /** The sidecar starts first, so a labelled pod does not run at all on a machine for which it has no image. */
+    /**
+     * Checks the machines' platforms. The sidecar starts first, so a labelled pod does not run at all on a machine for
+     * which it has no image.
+     */
     private void checkArchitectures() {
         Map<String, List<String>> machines = kubectl(
                         "get",
@@ -182,7 +188,7 @@ final class KubernetesCheck {
         findings.add(Finding.warning("the operator is not installed", INSTALL));
     }
 
-    /** kubectl exits with a failure if the answer is no. */
+    /** Returns whether the user has a permission. kubectl exits with a failure if the answer is no. */
     private boolean may(String verb, String kind) {
         try {
             return kubectl("auth", "can-i", verb, kind).startsWith("yes");
@@ -368,7 +374,10 @@ final class KubernetesCheck {
         checkPodsWithoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
     }
 
-    /** The operator's last event about such a pod says whether it has joined, or why not. */
+    /**
+     * Reports labelled pods without a sidecar. The operator's last event about such a pod says whether it has joined,
+     * or why not.
+     */
     private void checkPodsWithoutSidecar(List<Pod> pods) {
         if (pods.isEmpty()) {
             findings.add(Finding.ok("every pod with the label groupmembership.io/group has a sidecar"));
@@ -406,7 +415,10 @@ final class KubernetesCheck {
         }
     }
 
-    /** The operator's message names the NetworkPolicy, and then gives the command that lets the nodes through. */
+    /**
+     * Reports groups that the nodes can't reach. The operator's message names the NetworkPolicy, and then gives the
+     * command that lets the nodes through.
+     */
     private void checkBlockedGroups() {
         kubectl(
                         "get",
@@ -421,7 +433,7 @@ final class KubernetesCheck {
                 .forEach(parts -> findings.add(Finding.failed("group " + parts[0], parts[1])));
     }
 
-    /** The controller of a refused pod has an event with the reason, for an hour. */
+    /** Reports pods that were refused. The controller of a refused pod has an event with the reason, for an hour. */
     private void checkRefusedPods() {
         List<String> refused = kubectl(
                         "get",
@@ -442,7 +454,7 @@ final class KubernetesCheck {
         }
     }
 
-    /** Only pods count, so a controller needs the label in its template. */
+    /** Finds controllers that have the label themselves, but not in their pod template: only labels on pods count. */
     private void checkLabelsWithoutEffect() {
         List<String> without = kubectl(
                         "get",

@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 
 /** Says how full the cluster is, and warns before a limit refuses requests. */
 final class LimitsCheck {
-    /** The same as in the alert. From here on, heartbeats are kept for members that need three seats. */
+    /**
+     * The usage at which to warn, as the alert does. Above it, heartbeats are reserved for members that need three
+     * seats.
+     */
     static final int WARNING_PERCENT = 75;
 
     private LimitsCheck() {}

@@ -2,13 +2,10 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
-import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.show.DurationText;
-import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
-import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.tls.CertificateLife;
@@ -57,7 +54,7 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
         return new Outcome(true, Optional.empty(), raft.map(RaftState::limits).orElse(List.of()), findings);
     }
 
-    /** The node's text ends with what to do, after a colon. */
+    /** Converts a node's warning to a finding. Its text ends with what to do, after a colon. */
     private static Finding warning(String nodeId, String text) {
         String[] parts = Table.printable(text).split(": ", 2);
         return Finding.warning(nodeId + ": " + parts[0], parts.length > 1 ? parts[1] : "see its log");
@@ -79,10 +76,7 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
     }
 
     private <T> T read(String path, Class<T> type) {
-        return Json.read(
-                ApiErrors.requireSuccess(new ApiClient(connector, List.of(server), timeout).send(Request.get(path)))
-                        .body(),
-                type);
+        return new ApiClient(connector, List.of(server), timeout).get(path, type);
     }
 
     private Optional<RaftState> raftState() {

@@ -38,7 +38,7 @@ public final class DnsCommand implements Callable<Integer> {
     private static final int MAX_PORT = 65_535;
     private static final long MAX_TTL_SECONDS = 86_400;
 
-    /** Less than the second after which common clients repeat a query. */
+    /** How long a query waits for the nodes. It is under a second, after which common clients retry. */
     private static final Duration READ_TIMEOUT = Duration.ofMillis(800);
 
     private final Invocation invocation;
@@ -103,11 +103,9 @@ public final class DnsCommand implements Callable<Integer> {
                 new GroupCache(nodes, READ_TIMEOUT, maxStaleness, System::nanoTime, Thread.ofVirtual()::start);
         DnsResponder responder = new DnsResponder(new Zone(origin, Set.copyOf(namespaces), ttlSeconds, groups));
         try (DnsServer server = new DnsServer(address, responder, allowed)) {
-            invocation
-                    .err()
-                    .println("answering at " + listen + " for GROUP."
-                            + (namespaces.size() == 1 ? namespaces.getFirst() : "NAMESPACE") + ".members."
-                            + origin.toString(true));
+            invocation.printErr("answering at " + listen + " for GROUP."
+                    + (namespaces.size() == 1 ? namespaces.getFirst() : "NAMESPACE") + ".members."
+                    + origin.toString(true));
             server.serve();
         } catch (IOException e) {
             throw new CliFailure(ExitCode.ERROR, "--listen: can't listen at " + listen + ": " + e.getMessage());
@@ -129,7 +127,7 @@ public final class DnsCommand implements Callable<Integer> {
         return address;
     }
 
-    /** This machine may always ask. */
+    /** Returns the test for clients that get answers. Loopback clients always do. */
     private Predicate<InetAddress> allowed(InetAddress listening) {
         if (networks.isEmpty() && !listening.isLoopbackAddress()) {
             throw usage(

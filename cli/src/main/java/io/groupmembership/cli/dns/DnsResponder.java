@@ -18,13 +18,15 @@ import org.xbill.DNS.Section;
 
 /** Turns the bytes of a query into those of its response: the header, EDNS and truncation. Thread-safe. */
 record DnsResponder(Zone zone) {
-    /** What HAProxy accepts at most. A client that fears fragments asks for less. */
+    /** The largest response that HAProxy accepts. A client that wants to avoid fragmentation requests less. */
     static final int MAX_DATAGRAM_BYTES = 8_192;
 
     private static final int PLAIN_DATAGRAM = 512;
     private static final int EDNS_BYTES = 11;
 
-    /** Empty if there must be no response, because two servers could answer each other forever. */
+    /**
+     * Returns the response, or empty if there must be no response, because two servers could answer each other forever.
+     */
     Optional<byte[]> respond(byte[] bytes, boolean overTcp) {
         Header header;
         try {
@@ -56,8 +58,9 @@ record DnsResponder(Zone zone) {
     }
 
     /**
-     * HAProxy and older musl never ask again over TCP, so a truncated response has the records that fit (RFC 2181, section
-     * 9). Those are the oldest members, so that a balancer does not see them come and go. Many clients take the first one.
+     * HAProxy and older musl never ask again over TCP, so a truncated response has the records that fit (RFC 2181,
+     * section 9). Those are the oldest members, so that a balancer does not see them come and go. Many clients take the
+     * first one.
      */
     private static void fitAndShuffle(Message response, int limit) {
         List<Record> answers = new ArrayList<>();

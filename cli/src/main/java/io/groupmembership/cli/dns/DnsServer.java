@@ -20,15 +20,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * Serves DNS on one port, by UDP and TCP. Other clients than the allowed ones get no answer at all, and neither do
- * queries beyond the limits: clients repeat them.
+ * Serves DNS on one port, by UDP and TCP. Clients that are not allowed get no answer at all, and neither do
+ * queries beyond the limits: clients retry those.
  */
 final class DnsServer implements AutoCloseable {
     private static final int MAX_QUERIES = 1_024;
     private static final int MAX_CONNECTIONS = 128;
     private static final int MAX_QUERY_BYTES = 4_096;
 
-    /** For one query with its response, and the wait before it. */
+    /** How long one query and its response may take, including the idle time before it. */
     private static final Duration TCP_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -136,7 +136,7 @@ final class DnsServer implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /** Returns false if there is no room. */
+    /** Runs the work on a new thread. Returns false if no permit is free. */
     private static boolean start(Semaphore permits, Work work) {
         if (!permits.tryAcquire()) {
             return false;

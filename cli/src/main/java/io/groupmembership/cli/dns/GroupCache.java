@@ -35,7 +35,7 @@ final class GroupCache implements GroupLookup.Source {
     private final LongSupplier clockNanos;
     private final Executor threads;
 
-    /** In the order of their last use, like the next one. */
+    /** The groups that exist. This map and the next are ordered by last use. */
     private final Map<List<String>, Entry> known = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Map<List<String>, Entry> absent = new LinkedHashMap<>(16, 0.75f, true);

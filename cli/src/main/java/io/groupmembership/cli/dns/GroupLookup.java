@@ -1,10 +1,10 @@
 package io.groupmembership.cli.dns;
 
-/** What is known about a group. */
+/** The result of looking up a group. */
 sealed interface GroupLookup {
     record Found(Endpoints endpoints) implements GroupLookup {}
 
-    /** As it was read last. No node answers now, so the leader may be another one. */
+    /** The group as it was last read. No node answers now, so the leader may be another one. */
     record Stale(Endpoints endpoints) implements GroupLookup {}
 
     record NoSuchGroup() implements GroupLookup {}

@@ -36,7 +36,7 @@ final class ViewFetcher implements GroupLookup.Source {
             if (answer.status() == 200) {
                 return new GroupLookup.Found(Endpoints.of(Json.read(answer.body(), View.class)));
             }
-            if (answer.status() == 404 && ApiErrors.problem(answer).isPresent()) {
+            if (answer.status() == 404 && answer.problem().isPresent()) {
                 return new GroupLookup.NoSuchGroup();
             }
             warnThrottled(namespace, group, ApiErrors.toFailure(answer));

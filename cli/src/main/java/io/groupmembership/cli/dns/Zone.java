@@ -43,7 +43,7 @@ final class Zone {
     /** A message has at most 65,535 bytes, also over TCP. */
     private static final int MAX_RECORD_BYTES = 64_000;
 
-    /** With a name that points to the question. */
+    /** The size of a record without its data, if its name is a pointer to the question. */
     static final int RECORD_HEAD_BYTES = 12;
 
     private static final Set<String> KINDS = Set.of("members", "leader", "member");
@@ -127,7 +127,7 @@ final class Zone {
         };
     }
 
-    /** The oldest members come first. Returns the response's code. */
+    /** Adds the records of these endpoints, oldest member first. Returns the response's code. */
     private int add(Record question, Collection<Endpoint> endpoints, String groupAndNamespace, Message response) {
         Set<Record> answers = new LinkedHashSet<>();
         int bytes = 0;

@@ -67,10 +67,8 @@ public final class DeclareDeadCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() ->
                         new CliFailure(ExitCode.NOT_FOUND, "the group " + groupClient + " has no member " + member));
-        invocation
-                .err()
-                .println("warning: others take over the work of " + member + " at " + dead.address()
-                        + " at once. If it is only cut off, two copies run.");
+        invocation.printErr("warning: others take over the work of " + member + " at " + dead.address()
+                + " at once. If it is only cut off, two copies run.");
         if (!yes) {
             invocation.confirm("Is its machine off, so that none of its processes can run?");
         }
@@ -83,14 +81,12 @@ public final class DeclareDeadCommand implements Callable<Integer> {
                 .send(Request.write("POST", path + "/evidence", Json.write(evidence)))
                 .body();
         if (output.isJson()) {
-            invocation.out().println(Json.indent(answer));
+            invocation.print(Json.indent(answer));
             return ExitCode.OK;
         }
         boolean removed = Json.read(answer, EvidenceResponse.class).removed() > 0;
-        invocation
-                .out()
-                .println(member + " (incarnation " + dead.incarnation() + ") "
-                        + (removed ? "is removed from " : "had already left ") + groupClient);
+        invocation.print(member + " (incarnation " + dead.incarnation() + ") "
+                + (removed ? "is removed from " : "had already left ") + groupClient);
         return ExitCode.OK;
     }
 }

@@ -81,28 +81,22 @@ public final class DrainCommand implements Callable<Integer> {
             maxWait.awaitCleared(() -> remainingWork(groupClient));
         }
         if (output.isJson()) {
-            invocation.out().println(Json.indent(body));
+            invocation.print(Json.indent(body));
             return ExitCode.OK;
         }
         AmendResponse amended = Json.read(body, AmendResponse.class);
         if (amended.incarnation() == 0) {
-            invocation
-                    .out()
-                    .println(member + " is not in " + groupClient + " now. When it joins, it "
-                            + (undo
-                                    ? "gets work again, unless its old agent comes back: then repeat this"
-                                    : "is drained"));
+            invocation.print(member + " is not in " + groupClient + " now. When it joins, it "
+                    + (undo ? "gets work again, unless its old agent comes back: then repeat this" : "is drained"));
         } else if (undo) {
-            invocation.out().println(member + " gets work again");
+            invocation.print(member + " gets work again");
         } else if (waits) {
-            invocation.out().println(member + " is drained: it neither leads nor owns a shard");
+            invocation.print(member + " is drained: it neither leads nor owns a shard");
         } else if (amended.leadOrder() != 0) {
-            invocation
-                    .out()
-                    .println(member + " is drained. It leads " + group
-                            + " until its application has stopped leading, or its lease ends");
+            invocation.print(member + " is drained. It leads " + group
+                    + " until its application has stopped leading, or its lease ends");
         } else {
-            invocation.out().println(member + " is drained");
+            invocation.print(member + " is drained");
         }
         return ExitCode.OK;
     }

@@ -78,30 +78,27 @@ public final class ExplainCommand implements Callable<Integer> {
                 .filter(one -> one.incarnation() == in.incarnation())
                 .findFirst());
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(described(answer, current, silent)));
+            invocation.print(Json.pretty(described(answer, current, silent)));
             return ExitCode.OK;
         }
-        current.ifPresent(in -> invocation
-                .out()
-                .println(member + " is in " + name + ": incarnation " + in.incarnation() + ", monitor " + in.monitor()
-                        + ", "
-                        + silent.map(ExplainCommand::missedHeartbeats)
-                                .orElseGet(() -> in.state(view.map(View::leader).orElse(null))
-                                        .words())));
+        current.ifPresent(in -> invocation.print(member + " is in " + name + ": incarnation " + in.incarnation()
+                + ", monitor " + in.monitor()
+                + ", "
+                + silent.map(ExplainCommand::missedHeartbeats)
+                        .orElseGet(() ->
+                                in.state(view.map(View::leader).orElse(null)).words())));
         if (answer.status() == NOT_FOUND) {
             return ExitCode.OK;
         }
         Removal removal = Json.read(ApiErrors.requireSuccess(answer).body(), Removal.class);
-        current.ifPresent(_ -> invocation.out().println("\nBefore that:"));
+        current.ifPresent(_ -> invocation.print("\nBefore that:"));
         new RemovalText(name.toString(), removal).lines().forEach(invocation.out()::println);
         if (current.isEmpty() && RemovalText.hadNoAgent(removal)) {
-            invocation
-                    .out()
-                    .println(
-                            removal.kept() != null
-                                    ? "\nIt was joined with --keep, so it joins again when it answers, if the limits leave room."
-                                    : "\nA member without an agent must be joined again. With gm join --keep,"
-                                            + " it joins again by itself when it answers.");
+            invocation.print(
+                    removal.kept() != null
+                            ? "\nIt was joined with --keep, so it joins again when it answers, if the limits leave room."
+                            : "\nA member without an agent must be joined again. With gm join --keep,"
+                                    + " it joins again by itself when it answers.");
         }
         return ExitCode.OK;
     }

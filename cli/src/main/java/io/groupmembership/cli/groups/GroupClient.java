@@ -16,9 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The group that a command is about. Many answers of the nodes don't tell a missing group from an empty one. */
+/**
+ * Sends the requests about one group. Many responses look the same for a missing group and an empty one, so it also
+ * finds out which applies.
+ */
 record GroupClient(ApiClient client, String namespace, String name) {
-    /** False if that is unknown, for example because this caller may not read the group. */
+    /**
+     * Returns whether the group does not exist; false if that is unknown, for example because this caller may not read
+     * the group.
+     */
     boolean isMissing() {
         return trySend(viewWithoutMembers())
                 .filter(answer -> ApiErrors.hasCode(answer, "unknown-group"))
@@ -48,13 +54,16 @@ record GroupClient(ApiClient client, String namespace, String name) {
         return Request.get(ApiPath.group(namespace, name)).query("metadata", "groupmembership.io/nobody");
     }
 
-    /** An older node lists the silent members of all groups. */
+    /**
+     * Returns whether an entry is about this member of this group. An older node lists the silent members of all
+     * groups.
+     */
     boolean isAbout(SilentMembers.Silent silent, String memberId) {
         return List.of(namespace, name, memberId)
                 .equals(List.of(silent.namespace(), silent.group(), silent.memberId()));
     }
 
-    /** A question that only adds to what the command says, and so must not make it fail. */
+    /** Sends a request for optional details. It returns empty on a failure, which must not fail the command. */
     private Optional<Answer> trySend(Request request) {
         try {
             return Optional.of(client.send(request));
@@ -71,14 +80,14 @@ record GroupClient(ApiClient client, String namespace, String name) {
         return "the group " + this + " did not exist, and was created";
     }
 
-    /** Call this before saying that something in the group is missing. */
+    /** Fails if the group does not exist. Call this before reporting that something in the group is missing. */
     void requireExists() {
         if (isMissing()) {
             throw new CliFailure(ExitCode.NOT_FOUND, missingMessage());
         }
     }
 
-    /** Like {@link ApiErrors#requireSuccess}, but blames a missing group. */
+    /** Sends a request and requires success. If a 404 is caused by a missing group, the failure says so. */
     Answer send(Request request) {
         Answer answer = client.send(request);
         if (answer.status() == 404) {

@@ -63,16 +63,14 @@ public final class GroupsCommand implements Callable<Integer> {
                 .filter(group -> allNamespaces || group.namespace().equals(namespace.namespace()))
                 .toList();
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(new Groups(groups)));
+            invocation.print(Json.pretty(new Groups(groups)));
             return ExitCode.OK;
         }
         if (groups.isEmpty()) {
-            invocation
-                    .err()
-                    .println(
-                            allNamespaces
-                                    ? "no groups"
-                                    : "no groups in namespace " + namespace.namespace() + " (-A shows all)");
+            invocation.printErr(
+                    allNamespaces
+                            ? "no groups"
+                            : "no groups in namespace " + namespace.namespace() + " (-A shows all)");
             return ExitCode.OK;
         }
         Table table = allNamespaces

@@ -9,7 +9,6 @@ import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.http.NamespaceOption;
 import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
@@ -74,12 +73,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
                     answer.server() + " runs an older release that can't delete groups: upgrade all nodes first");
         }
         ApiErrors.requireSuccess(answer);
-        invocation
-                .out()
-                .println(
-                        output.isJson()
-                                ? Json.pretty(new Deleted(namespace.namespace(), group, true))
-                                : group + ": deleted");
+        output.print(invocation, new Deleted(namespace.namespace(), group, true), group + ": deleted");
         return ExitCode.OK;
     }
 }

@@ -102,12 +102,12 @@ public final class HistoryCommand implements Callable<Integer> {
         } else {
             groupClient
                     .filter(GroupClient::isMissing)
-                    .ifPresent(deleted -> invocation.err().println(deleted.missingMessage() + " any more"));
+                    .ifPresent(deleted -> invocation.printErr(deleted.missingMessage() + " any more"));
         }
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(new Removals(removals)));
+            invocation.print(Json.pretty(new Removals(removals)));
         } else if (removals.isEmpty()) {
-            invocation.err().println("nobody left");
+            invocation.printErr("nobody left");
         } else {
             table(removals).print(invocation.out());
         }

@@ -66,7 +66,7 @@ public final class LeadCommand implements Callable<Integer> {
             Optional<String> former = groupClient.leader();
             maxWait.awaitCleared(() -> obstacle(groupClient.leader(), former));
         }
-        invocation.out().println(output.isJson() ? Json.indent(body) : result);
+        invocation.print(output.isJson() ? Json.indent(body) : result);
         return ExitCode.OK;
     }
 

@@ -77,11 +77,11 @@ record LeaderHistory(GroupClient group, Invocation invocation, OutputOption outp
 
     private void show(List<Term> terms, String ifNone) {
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(new Leaders(true, terms)));
+            invocation.print(Json.pretty(new Leaders(true, terms)));
             return;
         }
         if (terms.isEmpty()) {
-            invocation.err().println(Table.printable(ifNone));
+            invocation.printErr(Table.printable(ifNone));
             return;
         }
         Table table = new Table("LEADER", "TOKEN", "FROM", "UNTIL", "FOR", "WHY IT ENDED");

@@ -74,27 +74,18 @@ public final class LeaveCommand implements Callable<Integer> {
                 incarnation.map(n -> leave.query("incarnation", n.toString())).orElse(leave);
         Answer answer = new GroupClient(servers.client(invocation), namespace.namespace(), group).send(guarded);
         if (answer.body().length == 0) {
-            invocation
-                    .out()
-                    .println(
-                            output.isJson()
-                                    ? Json.pretty(new NoLongerKept(namespace.namespace(), group, member))
-                                    : member + " left " + group);
+            output.print(invocation, new NoLongerKept(namespace.namespace(), group, member), member + " left " + group);
         } else if (output.isJson()) {
-            invocation.out().println(Json.indent(answer.body()));
+            invocation.print(Json.indent(answer.body()));
         } else if (answer.status() == REVOKED) {
             PendingResponse pending = Json.read(answer.body(), PendingResponse.class);
-            invocation
-                    .out()
-                    .println(member + " (incarnation " + pending.incarnation()
-                            + ") is revoked and will be removed from " + group + " when its lease expires");
-            invocation.err().println("if its agent is still running, it joins again: to prevent that, stop the agent");
+            invocation.print(member + " (incarnation " + pending.incarnation()
+                    + ") is revoked and will be removed from " + group + " when its lease expires");
+            invocation.printErr("if its agent is still running, it joins again: to prevent that, stop the agent");
         } else {
             LeaveResponse left = Json.read(answer.body(), LeaveResponse.class);
-            invocation
-                    .out()
-                    .println(member + " (incarnation " + left.incarnation() + ") left " + group + ": view "
-                            + left.view());
+            invocation.print(
+                    member + " (incarnation " + left.incarnation() + ") left " + group + ": view " + left.view());
         }
         return ExitCode.OK;
     }

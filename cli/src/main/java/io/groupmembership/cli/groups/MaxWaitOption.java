@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Waits for the effect of a request, within a time limit. */
+/** The option {@code --max-wait}, and the polling until a request has taken effect. */
 final class MaxWaitOption {
     private static final long MIN_POLL_MILLIS = 5;
     private static final long MAX_POLL_MILLIS = 500;

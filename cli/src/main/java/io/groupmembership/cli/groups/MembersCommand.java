@@ -61,26 +61,24 @@ public final class MembersCommand implements Callable<Integer> {
         ApiClient client = servers.client(invocation);
         byte[] body = ApiErrors.requireSuccess(client.send(request)).body();
         if (output.isJson()) {
-            invocation.out().println(Json.indent(body));
+            invocation.print(Json.indent(body));
             return ExitCode.OK;
         }
         View view = Json.read(body, View.class);
         int count = view.members().size();
-        invocation
-                .err()
-                .println("view " + view.view() + ", "
-                        + (selector.isGiven()
-                                ? Plural.of(count, "matching member")
-                                : Plural.of(count, "member") + leader(view)));
+        invocation.printErr("view " + view.view() + ", "
+                + (selector.isGiven()
+                        ? Plural.of(count, "matching member")
+                        : Plural.of(count, "member") + leader(view)));
         GroupClient groupClient = new GroupClient(client, namespace.namespace(), group);
         List<String> kept = groupClient.keptDrains();
         if (!kept.isEmpty()) {
-            invocation.err().println("drained until gm drain --undo: " + String.join(", ", kept));
+            invocation.printErr("drained until gm drain --undo: " + String.join(", ", kept));
         }
         List<GroupProblem> problems = ProblemReport.read(
                         client, ApiPath.group(namespace.namespace(), group) + "/problems")
                 .problems();
-        problems.forEach(problem -> invocation.err().println(ProblemReport.line(problem)));
+        problems.forEach(problem -> invocation.printErr(ProblemReport.line(problem)));
         Set<Long> silent = groupClient.silent().stream()
                 .map(SilentMembers.Silent::incarnation)
                 .collect(Collectors.toSet());

@@ -46,7 +46,7 @@ public final class NodesCommand implements Callable<Integer> {
         byte[] body = ApiErrors.requireSuccess(servers.client(invocation).send(consistency.apply(Request.get(path))))
                 .body();
         if (output.isJson()) {
-            invocation.out().println(Json.indent(body));
+            invocation.print(Json.indent(body));
         } else if (node.isPresent()) {
             members(Json.read(body, MonitoredMembers.class)).print(invocation.out());
         } else {

@@ -115,26 +115,22 @@ public final class PolicyCommand implements Callable<Integer> {
                     .body();
             body = answer.length == 0 ? Json.write(changed) : answer;
             if (before.outlastMillis() != null && changed.outlastMillis() == null && !endsOutlast) {
-                invocation
-                        .err()
-                        .println(
-                                "warning: the group no longer outlasts outages, because --interval and --misses replace --outlast");
+                invocation.printErr(
+                        "warning: the group no longer outlasts outages, because --interval and --misses replace --outlast");
             }
         }
         if (missing) {
-            invocation
-                    .err()
-                    .println(
-                            changes
-                                    ? groupClient.createdMessage()
-                                    : groupClient.missingMessage() + ": this is the default policy");
+            invocation.printErr(
+                    changes
+                            ? groupClient.createdMessage()
+                            : groupClient.missingMessage() + ": this is the default policy");
         }
         Policy policy = Json.read(body, Policy.class);
         if (policy.warning() != null) {
-            invocation.err().println("warning: " + policy.warning());
+            invocation.printErr("warning: " + policy.warning());
         }
         if (output.isJson()) {
-            invocation.out().println(Json.indent(body));
+            invocation.print(Json.indent(body));
         } else {
             Long intervalMillis = policy.intervalMillis();
             new Table("GROUP", "INTERVAL", "MISSES", "MAX MEMBERS", "SEATS")
@@ -146,7 +142,7 @@ public final class PolicyCommand implements Callable<Integer> {
                             shown(Objects.requireNonNullElse(policy.seats(), 1)))
                     .print(invocation.out());
             if (Boolean.TRUE.equals(policy.preempt())) {
-                invocation.out().println("a member with a higher priority takes the lead back");
+                invocation.print("a member with a higher priority takes the lead back");
             }
             describeOutlast(policy).forEach(invocation.out()::println);
         }

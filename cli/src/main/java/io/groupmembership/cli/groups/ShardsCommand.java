@@ -109,11 +109,9 @@ public final class ShardsCommand implements Callable<Integer> {
                     groupClient,
                     idempotency.apply(Request.write("PUT", path, Json.write(new ShardSettings(count.get())))));
             if (missing) {
-                invocation.err().println(count.get() > 0 ? groupClient.createdMessage() : groupClient.missingMessage());
+                invocation.printErr(count.get() > 0 ? groupClient.createdMessage() : groupClient.missingMessage());
             }
-            invocation
-                    .out()
-                    .println(output.isJson() ? Json.indent(body) : group + " has " + Plural.of(count.get(), "shard"));
+            invocation.print(output.isJson() ? Json.indent(body) : group + " has " + Plural.of(count.get(), "shard"));
             return ExitCode.OK;
         }
         byte[] body = send(groupClient, Request.get(path));
@@ -130,7 +128,7 @@ public final class ShardsCommand implements Callable<Integer> {
         if (key.isPresent()) {
             showKey(table, key.get());
         } else if (output.isJson()) {
-            invocation.out().println(Json.indent(body));
+            invocation.print(Json.indent(body));
         } else {
             showOwners(table);
         }
@@ -151,13 +149,13 @@ public final class ShardsCommand implements Callable<Integer> {
         String memberId = owner.map(ShardTable.ShardOwner::memberId).orElse(null);
         String address = owner.map(ShardTable.ShardOwner::address).orElse(null);
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(new KeyOwner(text, shard, memberId, address)));
+            invocation.print(Json.pretty(new KeyOwner(text, shard, memberId, address)));
         } else {
             new Table("KEY", "SHARD", "OWNER", "ADDRESS")
                     .row(text, shard, Objects.requireNonNullElse(memberId, ""), Objects.requireNonNullElse(address, ""))
                     .print(invocation.out());
             if (owner.isEmpty()) {
-                invocation.err().println("shard " + shard + " has no owner" + problemSuffix(table));
+                invocation.printErr("shard " + shard + " has no owner" + problemSuffix(table));
             }
         }
     }
@@ -170,10 +168,8 @@ public final class ShardsCommand implements Callable<Integer> {
 
     private void showOwners(ShardTable table) {
         String moving = table.moving() == 0 ? "" : ", " + table.moving() + " moving";
-        invocation
-                .out()
-                .println(group + ": " + table.owned() + " of " + Plural.of(table.count(), "shard") + " owned" + moving
-                        + problemSuffix(table));
+        invocation.print(group + ": " + table.owned() + " of " + Plural.of(table.count(), "shard") + " owned" + moving
+                + problemSuffix(table));
         Optional.ofNullable(table.failing()).map(Table::printable).ifPresent(invocation.out()::println);
         List<ShardTable.ShardOwner> owners = Objects.requireNonNullElse(table.owners(), List.of());
         if (!owners.isEmpty()) {
@@ -195,7 +191,7 @@ public final class ShardsCommand implements Callable<Integer> {
         }
     }
 
-    /** As in {@code 0-3,7}. */
+    /** Formats sorted shards as ranges, such as {@code 0-3,7}. */
     private static String ranges(List<Integer> shards) {
         List<String> ranges = new ArrayList<>();
         int first = 0;

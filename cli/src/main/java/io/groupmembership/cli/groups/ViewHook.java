@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs a shell command with a group's latest view on its standard input, one run at a time. All changes during a run
- * give one more run. A run that fails is repeated, because the last view must take effect even if no other follows.
+ * give one more run. A run that fails is retried, because the last view must take effect even if no other follows.
  */
 final class ViewHook {
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
@@ -36,7 +36,7 @@ final class ViewHook {
         this.warnings = warnings;
     }
 
-    /** Can be called from any thread. */
+    /** Schedules a run. Can be called from any thread. */
     synchronized void onChange() {
         changed = true;
         notifyAll();
@@ -48,7 +48,7 @@ final class ViewHook {
         notifyAll();
     }
 
-    /** Runs until {@link #end}, and the run for the last change. Throws if that run has failed. */
+    /** Returns after {@link #end}, once the command has run for the last change. Throws if that run has failed. */
     void run() throws InterruptedException {
         Duration backoff = Duration.ZERO;
         while (awaitChange(backoff)) {

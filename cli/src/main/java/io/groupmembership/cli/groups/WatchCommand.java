@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "--exec runs COMMAND at the start and after changes, one run at a time, and repeats a run that fails."
         })
 public final class WatchCommand implements Callable<Integer> {
-    /** Long enough for a cluster to restart, so that the watch continues. */
+    /** How long all nodes may be down. It is long enough for a cluster to restart, so that the watch continues. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
@@ -123,12 +123,15 @@ public final class WatchCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Its stream begins with an empty view, like that of a group that exists. */
+    /**
+     * Warns if the group does not exist. The stream does not show that: it begins with an empty view, like that of a
+     * group that exists.
+     */
     private void warnIfMissing(ServerOptions.Target target, String name, SseEvent first) {
         GroupClient groupClient = new GroupClient(
                 new ApiClient(target.connector(), target.servers(), servers.timeout()), namespace.namespace(), name);
         if (first.data().contains("\"members\":[]") && groupClient.isMissing()) {
-            invocation.err().println(groupClient.missingMessage() + ": waiting for its first member");
+            invocation.printErr(groupClient.missingMessage() + ": waiting for its first member");
         }
     }
 
@@ -165,16 +168,16 @@ public final class WatchCommand implements Callable<Integer> {
     /** A group that does not exist is empty, as in its stream. */
     private byte[] latestView(ApiClient client, String name) {
         Answer answer = client.send(selector.apply(Request.get(ApiPath.group(namespace.namespace(), name))));
-        return answer.status() == 404 && ApiErrors.problem(answer).isPresent()
+        return answer.status() == 404 && answer.problem().isPresent()
                 ? Json.write(new View(namespace.namespace(), name, 0, null, List.of()))
                 : ApiErrors.requireSuccess(answer).body();
     }
 
     private boolean show(SseEvent event) {
         if (output.isJson()) {
-            invocation.out().println(event.data());
+            invocation.print(event.data());
         } else {
-            invocation.out().println(LocalTime.now(ZoneId.systemDefault()).format(TIME) + "   " + line(event));
+            invocation.print(LocalTime.now(ZoneId.systemDefault()).format(TIME) + "   " + line(event));
         }
         return !invocation.out().checkError() && ++seen < events;
     }

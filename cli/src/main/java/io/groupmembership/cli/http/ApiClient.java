@@ -2,13 +2,13 @@ package io.groupmembership.cli.http;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Failure;
 import io.groupmembership.client.http.NodeCalls;
 import io.groupmembership.client.http.NotServedException;
 import io.groupmembership.client.http.Request;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class ApiClient {
     private final List<URI> servers;
     private final NodeCalls calls;
 
-    /** For servers without TLS; sends no credentials. */
+    /** Creates a client for servers without TLS, which sends no credentials. */
     public ApiClient(List<URI> servers, Duration timeout) {
         this(Connector.PLAIN, servers, timeout);
     }
@@ -55,6 +55,11 @@ public final class ApiClient {
         }
     }
 
+    /** Reads a resource as JSON; throws {@link CliFailure} unless the response is a success. */
+    public <T> T get(String path, Class<T> type) {
+        return Json.read(ApiErrors.requireSuccess(send(Request.get(path))).body(), type);
+    }
+
     private CliFailure toFailure(Request request, List<Failure> failures) {
         Optional<Answer> refusal = Optional.empty();
         Optional<URI> unanswered = Optional.empty();
@@ -86,12 +91,5 @@ public final class ApiClient {
         } catch (IOException e) {
             return Optional.empty();
         }
-    }
-
-    /** Opens a connection and sends the request, without waiting for the response. */
-    public static HttpURLConnection open(
-            Connector connector, URI server, Request request, Duration connectTimeout, Duration readTimeout)
-            throws IOException {
-        return connector.begin(server, request, connectTimeout, readTimeout);
     }
 }

@@ -17,7 +17,7 @@ public final class ApiErrors {
 
     private ApiErrors() {}
 
-    /** The response, if its status is below 300; otherwise throws a failure with the reason. */
+    /** Returns the response if its status is below 300; otherwise throws a failure with the reason. */
     public static Answer requireSuccess(Answer answer) {
         if (answer.status() >= 300) {
             throw toFailure(answer);
@@ -28,7 +28,7 @@ public final class ApiErrors {
     /** Turns an error response into a failure. */
     public static CliFailure toFailure(Answer answer) {
         String line =
-                problem(answer).map(ApiErrors::line).orElseGet(() -> answer.server() + unexplained(answer.status()));
+                answer.problem().map(ApiErrors::line).orElseGet(() -> answer.server() + unexplained(answer.status()));
         return new CliFailure(
                 ExitCode.ofStatus(answer.status()),
                 answer.status() == 401 || answer.status() == 403 ? CliFailure.Kind.DENIED : CliFailure.Kind.OTHER,
@@ -46,7 +46,7 @@ public final class ApiErrors {
                         .orElse("");
     }
 
-    /** HttpURLConnection drops the body of a 401 response to a write. */
+    /** Describes an error response without a body. HttpURLConnection drops the body of a 401 response to a write. */
     private static String unexplained(int status) {
         return status == 401
                 ? " does not know who you are: use --certificate and --key, or --token-file"
@@ -63,7 +63,7 @@ public final class ApiErrors {
                 ExitCode.UNAVAILABLE, CliFailure.Kind.UNREACHABLE, "no node answers at " + urls + ": " + advice);
     }
 
-    /** A server was reached and the request sent, but there was no response. */
+    /** Creates the failure for a request that was sent, but got no response. */
     static CliFailure unanswered(URI server, String unknownOutcome) {
         return new CliFailure(
                 ExitCode.UNAVAILABLE, server + " received the request but did not answer in time." + unknownOutcome);
@@ -76,7 +76,7 @@ public final class ApiErrors {
                 .orElse("");
     }
 
-    /** The server is running, but the connection to it fails. */
+    /** Creates the failure for a server that runs, but with which no connection can be established. */
     static CliFailure connectionFailed(ConnectionProblem problem, String unknownOutcome) {
         return new CliFailure(ExitCode.ERROR, problem.kind(), (problem.message() + unknownOutcome).replace('\n', ' '));
     }
@@ -93,12 +93,10 @@ public final class ApiErrors {
         return answer.code().equals(code);
     }
 
-    /** The problem in the response, if there is one. */
-    public static Optional<Problem> problem(Answer answer) {
-        return answer.problem();
-    }
-
-    /** Any field may be null, because the JSON may lack fields that the record declares as non-null. */
+    /**
+     * Formats a problem as one line. Any field may be null, because the JSON may lack fields that the record declares
+     * as non-null.
+     */
     @SuppressWarnings("ConstantValue")
     private static String line(Problem problem) {
         String detail = Optional.ofNullable(problem.detail())

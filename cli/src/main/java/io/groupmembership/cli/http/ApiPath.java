@@ -100,7 +100,8 @@ public final class ApiPath {
         });
     }
 
-    private static String printable(String name) {
+    /** Shortens what the user has typed and replaces its control characters, so that a message can quote it. */
+    public static String printable(String name) {
         String shown = name.length() > 80 ? name.substring(0, 80) + "…" : name;
         return shown.replaceAll("\\p{Cntrl}", "?");
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * can neither expect another name in a certificate nor call a host with an underscore. Thread-safe.
  */
 public final class Connector implements Transport {
-    /** Without TLS and without credentials. */
+    /** Connects without TLS and without credentials. */
     public static final Connector PLAIN = new Connector(Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(250);
@@ -133,7 +133,7 @@ public final class Connector implements Transport {
     }
 
     /** Connects and sends the request, without waiting for the response. */
-    HttpURLConnection begin(URI server, Request request, Duration connectTimeout, Duration readTimeout)
+    public HttpURLConnection begin(URI server, Request request, Duration connectTimeout, Duration readTimeout)
             throws IOException {
         Duration timeout = connectTimeout.compareTo(CONNECT_TIMEOUT) < 0 ? connectTimeout : CONNECT_TIMEOUT;
         HttpURLConnection connection;

@@ -53,7 +53,7 @@ public final class EventStreamFollower {
     }
 
     /**
-     * For a stream that older nodes don't serve. They are skipped.
+     * Follows a stream that older nodes don't serve, and skips those nodes.
      *
      * @param olderNode gets each answer that is not a stream, and returns a failure if it comes from such a node
      */

@@ -23,7 +23,7 @@ public record AdminPort(URI server, Connector connector, Process forward) implem
     private record Secret(Map<String, String> data) {}
 
     /**
-     * The port of a node that answered the operator last time.
+     * Opens the admin port of a node that answered the operator's last request.
      *
      * @param named the value of --kubernetes
      */
@@ -68,7 +68,7 @@ public record AdminPort(URI server, Connector connector, Process forward) implem
         return new Connector(Optional.of(files), Optional.of(name + "." + namespace + ".svc"), Optional.empty());
     }
 
-    /** Only the user can read a temporary file. */
+    /** Writes one entry of a Secret to a temporary file, which only the user can read. */
     private static Path file(Secret secret, String secretName, String key) throws IOException {
         String content = secret.data().get(key);
         if (content == null) {

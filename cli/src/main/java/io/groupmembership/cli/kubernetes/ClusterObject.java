@@ -56,7 +56,7 @@ record ClusterObject(Metadata metadata, Spec spec, Status status) {
         static final Survivor NONE = new Survivor(-1, -1, null, null, null, "it has nothing to recover from");
     }
 
-    /** As people write it: NAMESPACE/NAME. */
+    /** Returns the name as NAMESPACE/NAME. */
     String name() {
         return metadata.namespace() + "/" + metadata.name();
     }

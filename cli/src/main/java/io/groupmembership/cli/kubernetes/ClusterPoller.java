@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reads a GroupMembershipCluster again and again, and reports the operator's progress. */
+/** Polls a GroupMembershipCluster, and reports the operator's progress. */
 final class ClusterPoller {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -31,7 +31,7 @@ final class ClusterPoller {
         return Json.read(json.getBytes(StandardCharsets.UTF_8), ClusterObject.class);
     }
 
-    /** Tolerates short outages of the API server. */
+    /** Waits for one interval, and fetches the cluster again. Tolerates short outages of the API server. */
     ClusterObject poll(long deadlineNanos) throws InterruptedException {
         while (true) {
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
@@ -53,12 +53,12 @@ final class ClusterPoller {
         }
     }
 
-    /** Takes a line as said, because the user knows it. */
+    /** Treats a line as already reported, because the user has seen it. */
     void markReported(String line) {
         lastReport = line;
     }
 
-    /** The last line. */
+    /** Returns the line that was reported last. */
     String lastReport() {
         return lastReport;
     }

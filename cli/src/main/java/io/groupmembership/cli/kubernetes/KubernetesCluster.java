@@ -122,7 +122,7 @@ public record KubernetesCluster(
         }
     }
 
-    /** Renewed after half of its lifetime. */
+    /** Supplies a service account's token, and renews it after half of its lifetime. */
     private static final class ServiceAccountToken implements Supplier<String> {
         private final Kubectl kubectl;
         private final ObjectName account;

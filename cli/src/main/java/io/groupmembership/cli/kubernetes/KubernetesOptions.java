@@ -28,7 +28,7 @@ public final class KubernetesOptions extends ClusterOption {
         return cluster(invocation, "view", PortForward.PROBE_INTERVAL);
     }
 
-    /** The same for one download of a backup. */
+    /** Like {@link #cluster(Invocation)}, but without probes, which could cut off a long download. */
     public Optional<KubernetesCluster> clusterToBackUp(Invocation invocation) {
         return cluster(invocation, "groupmembership-backup", PortForward.NO_PROBES);
     }

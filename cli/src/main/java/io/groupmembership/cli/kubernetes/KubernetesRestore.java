@@ -93,12 +93,12 @@ public final class KubernetesRestore {
         String nodeId = cluster.metadata().name() + "-0";
         watch.report("send the backup to " + nodeId);
         try (AdminPort port = AdminPort.open(kubectl, cluster, nodeId)) {
-            // a write has no time limit, but fails when the forward ends
+            // a write has no timeout, but fails when the forward ends
             CompletableFuture.delayedExecutor(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .execute(port::close);
             try {
                 Answer answer = put(port, backup, recoveryEpoch);
-                if (ApiErrors.problem(answer)
+                if (answer.problem()
                         .filter(problem -> problem.detail().contains("waits to be formed"))
                         .isPresent()) {
                     throw new CliFailure(ExitCode.ERROR, nodeId + " is too old for a restore: upgrade spec.image");

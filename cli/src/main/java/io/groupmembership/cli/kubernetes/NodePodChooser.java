@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Chooses a node's pod to forward a port to, another one each time. It reads the pods by name: kubectl's own choice from
- * a Service needs the right to list all pods of the namespace.
+ * Chooses a node's pod to forward a port to, another one each time. It reads the pods by name: kubectl's own choice
+ * from a Service needs the right to list all pods of the namespace.
  */
 final class NodePodChooser implements Supplier<String> {
     private static final String COLUMNS = "custom-columns=NAME:.metadata.name,"

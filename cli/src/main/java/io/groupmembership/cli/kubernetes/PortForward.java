@@ -12,22 +12,24 @@ import java.util.function.Supplier;
  * A loopback port that leads to a pod while this process lives. kubectl ends after the first connection that fails.
  * Then a pod is chosen again, and kubectl is started on the same port.
  *
- * <p>kubectl does not notice a connection that dies silently, or a pod that hangs. So the port is probed, and kubectl is
- * replaced after two probes in a row without an answer. All connections share one tunnel, so probes also go unanswered
- * while another connection is read slowly.
+ * <p>kubectl does not notice a connection that dies silently, or a pod that hangs. So the port is probed, and kubectl
+ * is replaced after two probes in a row without an answer. All connections share one tunnel, so probes also go
+ * unanswered while another connection is read slowly.
  */
 final class PortForward {
-    /** For a pod that answers. */
+    /** How long to search for a pod that answers. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** After a failed connection, kubectl ends at once. */
+    /** How long to wait for kubectl to exit. After a failed connection, it does so at once. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
-    /** For one long transfer, which a new kubectl would cut off. It needs a limit of its own for silence. */
+    /**
+     * Turns probing off for a long transfer, which a new kubectl would cut off. The caller needs its own read timeout.
+     */
     static final Duration NO_PROBES = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final int MISSES = 2;

@@ -9,7 +9,6 @@ import io.groupmembership.cli.kubernetes.ClusterObject.Survivor;
 import io.groupmembership.cli.kubernetes.KubernetesOptions.ObjectName;
 import io.groupmembership.cli.nodes.AdminRecovery;
 import io.groupmembership.cli.show.DurationText;
-import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import java.io.IOException;
@@ -101,19 +100,16 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.USAGE, "--yes: requires a node: gm recover NODE --yes");
         }
         Recovered recovered = admin.isPresent() ? throughAdminPort(admin.get()) : onKubernetes();
-        invocation
-                .out()
-                .println(
-                        output.isJson()
-                                ? Json.pretty(recovered)
-                                : recovered.cluster() + " was recovered from " + recovered.survivor() + ": "
-                                        + recovered.result());
+        output.print(
+                invocation,
+                recovered,
+                recovered.cluster() + " was recovered from " + recovered.survivor() + ": " + recovered.result());
         return ExitCode.OK;
     }
 
     record Recovered(String cluster, String survivor, long recoveryEpoch, String result) {}
 
-    /** With JSON, standard output has nothing else. */
+    /** Returns the stream for progress messages. With JSON, standard output is reserved for the result. */
     private PrintStream progressStream() {
         return output.isJson() ? invocation.err() : invocation.out();
     }

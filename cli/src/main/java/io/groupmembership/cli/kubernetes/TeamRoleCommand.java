@@ -16,8 +16,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Prints the Role with which a team reaches the nodes of a shared cluster. Kubernetes can't limit a forward to one port,
- * so the role is safe only if every port of a node checks its callers.
+ * Prints the Role with which a team reaches the nodes of a shared cluster. Kubernetes can't limit a forward to one
+ * port, so the role is safe only if every port of a node checks its callers.
  */
 @Command(
         name = "team-role",

@@ -82,7 +82,7 @@ public final class KeyOptions {
         KeyVersion written = answer.body().length == 0
                 ? new KeyVersion(namespace(), key, version(answer))
                 : Json.read(answer.body(), KeyVersion.class);
-        invocation.out().println(isJson() ? Json.pretty(written) : key + ": version " + written.version());
+        invocation.print(isJson() ? Json.pretty(written) : key + ": version " + written.version());
     }
 
     /** The version in the response's ETag: a number in quotes. */

@@ -45,12 +45,8 @@ public final class KvDeleteCommand implements Callable<Integer> {
                 invocation,
                 options,
                 version.map(n -> delete.header("If-Match", KeyOptions.tag(n))).orElse(delete));
-        invocation
-                .out()
-                .println(
-                        options.isJson()
-                                ? Json.pretty(new Deleted(options.namespace(), key, true))
-                                : key + ": deleted");
+        invocation.print(
+                options.isJson() ? Json.pretty(new Deleted(options.namespace(), key, true)) : key + ": deleted");
         return ExitCode.OK;
     }
 }

@@ -44,7 +44,7 @@ public final class KvGetCommand implements Callable<Integer> {
         Request get = Request.get(options.path(key));
         Answer answer = options.send(invocation, stale ? get.query("consistency", "stale") : get);
         if (options.isJson()) {
-            invocation.out().println(Json.pretty(described(answer)));
+            invocation.print(Json.pretty(described(answer)));
         } else if (versionOnly) {
             invocation.out().println(KeyOptions.version(answer));
         } else {
@@ -68,7 +68,7 @@ public final class KvGetCommand implements Callable<Integer> {
         return value.length > 0 && value[value.length - 1] == '\n';
     }
 
-    /** Text as text, other bytes in base64. */
+    /** Returns the fields for JSON output. A value that is not UTF-8 is encoded in Base64. */
     private Map<String, Object> described(Answer answer) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("namespace", options.namespace());

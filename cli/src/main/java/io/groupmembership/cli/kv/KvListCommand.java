@@ -47,7 +47,7 @@ public final class KvListCommand implements Callable<Integer> {
             keys.addAll(answer.keys());
         }
         if (options.isJson()) {
-            invocation.out().println(Json.pretty(new Keys(answer.namespace(), keys, false)));
+            invocation.print(Json.pretty(new Keys(answer.namespace(), keys, false)));
         } else if (values) {
             Table table = new Table("KEY", "VERSION", "VALUE");
             keys.forEach(key -> table.row(key.key(), key.version(), ValueText.of(key)));

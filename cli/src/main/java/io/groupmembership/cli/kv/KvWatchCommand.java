@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         description = "Print a key, and then a line for each change of it.",
         footer = {"", "-o json prints each event on one line, with the whole value."})
 public final class KvWatchCommand implements Callable<Integer> {
-    /** Long enough for a cluster to restart, so that the watch continues. */
+    /** How long all nodes may be down. It is long enough for a cluster to restart, so that the watch continues. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
@@ -57,7 +57,7 @@ public final class KvWatchCommand implements Callable<Integer> {
 
     private final Map<String, Shown> shownVersions = new HashMap<>();
 
-    /** In another cluster, the same version may have another value. */
+    /** What was last printed for a key. In another cluster, the same version may have another value. */
     private record Shown(long version, int valueHash) {}
 
     /** Keys that were shown before a reset, and not listed since. */
@@ -117,7 +117,7 @@ public final class KvWatchCommand implements Callable<Integer> {
 
     private void onReset() {
         if (everSynced) {
-            invocation.err().println("the node no longer has all changes: continuing with the current values");
+            invocation.printErr("the node no longer has all changes: continuing with the current values");
         }
         unconfirmed.addAll(shownVersions.keySet());
     }
@@ -126,7 +126,7 @@ public final class KvWatchCommand implements Callable<Integer> {
         unconfirmed.forEach(this::onDelete);
         unconfirmed.clear();
         if (!everSynced && shownVersions.isEmpty()) {
-            invocation.err().println(prefix ? "no such keys yet: waiting" : key + " does not exist yet: waiting");
+            invocation.printErr(prefix ? "no such keys yet: waiting" : key + " does not exist yet: waiting");
         }
         everSynced = true;
     }
@@ -149,12 +149,10 @@ public final class KvWatchCommand implements Callable<Integer> {
 
     private void show(Line line, String text) {
         if (lines++ < events) {
-            invocation
-                    .out()
-                    .println(
-                            options.isJson()
-                                    ? new String(Json.write(line), StandardCharsets.UTF_8)
-                                    : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "   " + text);
+            invocation.print(
+                    options.isJson()
+                            ? new String(Json.write(line), StandardCharsets.UTF_8)
+                            : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "   " + text);
         }
     }
 }

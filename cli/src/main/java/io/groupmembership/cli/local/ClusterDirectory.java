@@ -231,7 +231,7 @@ public record ClusterDirectory(Path path) {
 
     private record PeerOnly(@Nullable String peerId) {}
 
-    /** Moves a node's directory out of the way; returns its new path. */
+    /** Moves a node's directory into {@code removed/}; returns its new path. */
     Path archiveDirectory(String nodeId) throws IOException {
         String name = peerId(nodeId).orElse(nodeId + "." + UUID.randomUUID());
         Path to = path.resolve("removed").resolve(name);

@@ -134,7 +134,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Asks a node to end (SIGTERM), and kills it after the limit. Does nothing if it is not running. */
+    /** Asks a node to end (SIGTERM), and kills it after the timeout. Does nothing if it is not running. */
     public void stop(String nodeId, Duration timeout) {
         NodeProcess process = process(nodeId);
         if (process != null) {
@@ -143,7 +143,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Asks all nodes to end, and kills those that still run after the limit. Returns how many were killed. */
+    /** Asks all nodes to end, and kills those that still run after the timeout. Returns how many were killed. */
     public int stopAll(Duration timeout) {
         List<NodeProcess> running;
         synchronized (processes) {
@@ -203,7 +203,7 @@ public final class LocalCluster implements AutoCloseable {
                         .isPresent();
     }
 
-    /** Waits until all running nodes are ready. Fails if no node is running, if one ends, or after the limit. */
+    /** Waits until all running nodes are ready. Fails if no node is running, if one ends, or after the timeout. */
     public void awaitReady(Duration timeout) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<String> waiting = new ArrayList<>(pids().keySet());

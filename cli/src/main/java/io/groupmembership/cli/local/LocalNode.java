@@ -36,7 +36,7 @@ public record LocalNode(
         return new LocalNode(nodeId, host, httpPort, founder, life, replaces, next);
     }
 
-    /** The same address, for a new peer with an empty volume that replaces this one. */
+    /** Returns a node at the same address, for a new peer with an empty volume that replaces this one. */
     public LocalNode replacing(String peerId) {
         return new LocalNode(nodeId, host, httpPort, false, life + 1, peerId, State.RUNNING);
     }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change of the nodes that {@code gm up} runs in a directory. It holds a lock, so there is one change at a time; the
- * lock ends with its process. {@code gm up}, the parent of the nodes, carries out the changes that are saved here.
+ * Edits the list of nodes that {@code gm up} runs in a directory. It holds a lock, so there is one change at a time;
+ * the lock ends with its process. {@code gm up}, the parent of the nodes, carries out the changes that are saved here.
  */
 public final class LocalNodesEditor implements AutoCloseable {
     private final ClusterDirectory directory;

@@ -63,8 +63,8 @@ public final class LocalPorts {
     }
 
     /**
-     * The first port of this process's own range, on which it listens until it ends. Without ranges, parallel tests
-     * would take each other's ports, because those of a node that was just killed look free.
+     * Reserves a range of ports for this process by listening on its first port, and returns that port. Without ranges,
+     * parallel tests would take each other's ports, because those of a node that was just killed look free.
      */
     private static synchronized int reserveRange() {
         int start = ThreadLocalRandom.current().nextInt(RANGES);
@@ -83,11 +83,11 @@ public final class LocalPorts {
     }
 
     /**
-     * A place for one more node of a cluster.
+     * Finds free ports for one more node of a cluster.
      *
      * @param base the port below the first node's
      * @param others the nodes that already have ports, running or not; their ports are not used again
-     * @return empty if other programs use at least one port of every possible place
+     * @return empty if other programs use at least one port of every possible block
      */
     static Optional<LocalNode> allocate(int base, String nodeId, List<LocalNode> others) {
         Set<Integer> given = others.stream().map(LocalNode::httpPort).collect(Collectors.toSet());

@@ -51,7 +51,7 @@ public record NodeLaunch(
         return Path.of(System.getProperty("java.home"), "bin", "java");
     }
 
-    /** The same with more JVM arguments. */
+    /** Returns a copy with more JVM arguments. */
     public NodeLaunch with(String... jvmArgument) {
         return with(List.of(jvmArgument));
     }

@@ -37,8 +37,8 @@ public final class NodeLog {
     }
 
     /**
-     * The last line that begins with {@code gm-node: } or reports a full heap, near the end of the file, or else the last line that does not
-     * belong to a stack trace.
+     * The last line that begins with {@code gm-node: } or reports a full heap, near the end of the file, or else the
+     * last line that does not belong to a stack trace.
      *
      * @param from the offset at which the process in question started to write
      */

@@ -32,7 +32,7 @@ final class NodeProcess {
         return new NodeProcess(builder.start(), log, logFrom);
     }
 
-    /** Its last message. */
+    /** Returns the last message that this process logged. */
     String lastMessage() {
         return NodeLog.lastMessage(log, logFrom);
     }
@@ -49,12 +49,12 @@ final class NodeProcess {
         return process.onExit().thenApply(Process::exitValue);
     }
 
-    /** SIGTERM. */
+    /** Sends SIGTERM. */
     void terminate() {
         process.destroy();
     }
 
-    /** Returns whether it ended by itself within the limit; otherwise it is killed. */
+    /** Returns whether it ended by itself within the timeout; otherwise it is killed. */
     boolean awaitEndOrKill(Duration timeout) {
         if (awaitEnd(timeout)) {
             return true;
@@ -63,7 +63,7 @@ final class NodeProcess {
         return false;
     }
 
-    /** SIGKILL, and waits until the process is gone. */
+    /** Sends SIGKILL, and waits until the process is gone. */
     void kill(Duration timeout) {
         process.destroyForcibly();
         if (!awaitEnd(timeout)) {

@@ -10,7 +10,10 @@ import java.util.Optional;
  * @param startedAtMillis since 1970
  */
 public record ProcessIdentity(long pid, long startedAtMillis) {
-    /** Tolerance, because systems compute the start time from ticks since boot, and the result varies a little. */
+    /**
+     * How much start times may differ. Systems compute the start time from ticks since boot, and the result varies a
+     * little.
+     */
     private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
     public static ProcessIdentity of(ProcessHandle process) {

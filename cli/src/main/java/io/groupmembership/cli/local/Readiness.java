@@ -6,7 +6,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/** Whether a node's process serves requests, as shown by one request with a time limit of a second. */
+/** Whether a node's process serves requests, as shown by one request with a timeout of a second. */
 public enum Readiness {
     READY("ready"),
 
@@ -27,7 +27,7 @@ public enum Readiness {
         this.word = word;
     }
 
-    /** For people. */
+    /** Returns the word that {@code gm status} prints. */
     public String word() {
         return word;
     }

@@ -21,11 +21,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Creates the directory of a new cluster from a backup, or fills an empty one, which may be a mount point. Each node gets
- * a copy of the backup, and makes its first snapshot from it when it starts.
+ * Creates the directory of a new cluster from a backup, or fills an empty one, which may be a mount point. Each node
+ * gets a copy of the backup, and makes its first snapshot from it when it starts.
  *
- * <p>Everything is written into a draft inside the directory, and then moved up. As long as the draft exists, the restore
- * is unfinished, and the next one starts over.
+ * <p>Everything is written into a draft inside the directory, and then moved up. As long as the draft exists, the
+ * restore is unfinished, and the next one starts over.
  */
 public final class RestoredDirectory {
     private static final String DRAFT = ".gm-restoring";
@@ -148,7 +148,10 @@ public final class RestoredDirectory {
         Files.deleteIfExists(moving);
     }
 
-    /** Empty if a node has run in one of them: then they are the user's. */
+    /**
+     * Returns the entries that an unfinished restore has moved out of the draft. Returns none if a node has run in one
+     * of them, because they then hold the user's data.
+     */
     private List<String> movedUp() throws IOException {
         if (!Files.exists(moving)) {
             return List.of();

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The options that apply whenever {@code gm up} starts a cluster again, saved as {@link SecurityOptions}. An existing
- * file in its directory can turn protection on. A missing file never turns it off: the start fails, and only an
- * explicit option removes protection.
+ * Decides the options that apply whenever {@code gm up} starts a cluster again, saved as {@link SecurityOptions}. An
+ * existing file in its directory can turn protection on. A missing file never turns it off: the start fails, and only
+ * an explicit option removes protection.
  */
 public final class SecurityOptionRules {
     private SecurityOptionRules() {}

@@ -86,7 +86,7 @@ public final class LimitsCommand implements Callable<Integer> {
         byte[] answer = NamespacesCommand.accepted(servers.client(invocation).send(request))
                 .body();
         if (output.isJson()) {
-            invocation.out().println(Json.indent(answer));
+            invocation.print(Json.indent(answer));
         } else {
             print(Json.read(answer, NamespaceLimits.class));
         }
@@ -135,9 +135,7 @@ public final class LimitsCommand implements Callable<Integer> {
         }
         table.print(invocation.out());
         if (Boolean.TRUE.equals(limits.managed())) {
-            invocation
-                    .err()
-                    .println("note: these limits are managed, on Kubernetes by the cluster's spec.namespaceLimits");
+            invocation.printErr("note: these limits are managed, on Kubernetes by the cluster's spec.namespaceLimits");
         }
     }
 

@@ -49,7 +49,7 @@ public final class NamespacesCommand implements Callable<Integer> {
     public Integer call() {
         List<Usage> namespaces = all(servers.client(invocation));
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(new Namespaces(namespaces, null)));
+            invocation.print(Json.pretty(new Namespaces(namespaces, null)));
         } else {
             Table table = AmountText.table();
             namespaces.forEach(one -> AmountText.addRow(table, one.namespace(), limit -> cell(one, limit)));

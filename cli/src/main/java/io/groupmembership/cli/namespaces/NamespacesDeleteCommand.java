@@ -87,7 +87,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
                 throw new CliFailure(ExitCode.CONFLICT, unfinished(members));
             }
             if (members > 0 && !told) {
-                invocation.err().println("waiting for the end of " + Plural.of(members, "evicted member"));
+                invocation.printErr("waiting for the end of " + Plural.of(members, "evicted member"));
                 told = true;
             }
             Thread.sleep(RETRY_DELAY);
@@ -97,7 +97,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
                 NamespacesCommand.accepted(answer);
             }
         }
-        invocation.out().println(output.isJson() ? Json.pretty(new Deleted(namespace, true)) : namespace + ": deleted");
+        output.print(invocation, new Deleted(namespace, true), namespace + ": deleted");
         return ExitCode.OK;
     }
 

@@ -29,7 +29,7 @@ final class AdminApi {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(6);
 
-    /** The node looks for a leader for 3 s, and then closes its log. */
+    /** A recovery takes longer, because the node looks for a leader for 3 s, and then closes its log. */
     private static final Duration RECOVER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String STATE = "/v1/raft";

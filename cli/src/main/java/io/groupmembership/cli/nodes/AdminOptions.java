@@ -22,10 +22,7 @@ public final class AdminOptions {
                     + " Default: the cluster that gm up runs here.")
     private List<String> admin = new ArrayList<>();
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of gm up (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
     private Optional<Path> data = Optional.empty();
 
     @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)

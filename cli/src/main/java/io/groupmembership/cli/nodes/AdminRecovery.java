@@ -132,7 +132,7 @@ public final class AdminRecovery {
         return new CliFailure(ExitCode.CONFLICT, message);
     }
 
-    /** Looks again, because the user may have taken a long time to confirm. */
+    /** Observes and checks the nodes again, because the user may have taken a long time to confirm. */
     public AdminRecovery recheck(List<String> destroyed) {
         AdminRecovery now = new AdminRecovery(api, admin);
         if (!now.survivor.peerId().equals(survivor.peerId())) {

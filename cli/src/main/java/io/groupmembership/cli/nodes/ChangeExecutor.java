@@ -117,7 +117,7 @@ final class ChangeExecutor {
                 leader.peers());
     }
 
-    /** Whether a step was carried out; otherwise something must happen first. */
+    /** Executes a step. Returns false if something else must happen first. */
     private boolean execute(ChangeStep step, ChangeObserver.Result seen, Duration left) throws IOException {
         switch (step) {
             case ChangeStep.SaveLocalNode write -> {
@@ -178,7 +178,10 @@ final class ChangeExecutor {
         return "no answer from " + node.getAuthority();
     }
 
-    /** The leader answers once a new peer has caught up, so its silence is usually that peer's. */
+    /**
+     * Explains a missing response. The leader responds once a new peer has caught up, so that peer is usually the
+     * cause.
+     */
     private static String unanswered(ChangeStep.Configure configure, ChangeObserver.Result seen) {
         return Objects.requireNonNull(configure.request().peers()).stream()
                 .filter(peer -> !seen.observation().peers().contains(peer))
@@ -207,7 +210,7 @@ final class ChangeExecutor {
         }
         begun |= inProgress;
         String step = "this step to succeed: " + what;
-        // the time limit cuts the last attempt short, so an earlier answer says more
+        // the timeout cuts the last attempt short, so an earlier answer says more
         if (refusal.isPresent() || !waitsFor.startsWith(step)) {
             waitsFor = step + " (" + refusal.orElse(unanswered) + ")";
         }

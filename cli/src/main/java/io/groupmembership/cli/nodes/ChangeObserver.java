@@ -39,7 +39,7 @@ final class ChangeObserver {
     record Result(Observation observation, URI leaderAt, Optional<URI> candidateAt) {}
 
     /**
-     * Empty if no node leads at the moment.
+     * Fetches the state of all nodes. Returns empty if no node leads at the moment.
      *
      * @throws CliFailure if no node answers at all
      */
@@ -71,7 +71,7 @@ final class ChangeObserver {
                 : Optional.of(seen(leader.get().getKey(), leader.get().getValue(), answers));
     }
 
-    /** Which nodes got no answer from which addresses, at the last look. */
+    /** Which nodes got no answer from which addresses, in the last observation. */
     List<String> silentLinks() {
         return silentLinks;
     }

@@ -333,7 +333,7 @@ final class ChangePlan {
                 "remove the old peer of " + nodeId, ConfigurationRequest.removing(observed.peers(), current)));
     }
 
-    /** The old peer has been removed, by this command or by an interrupted one. */
+    /** Admits the new peer once the old one has been removed, by this command or by an interrupted one. */
     private ChangeStep admitSuccessor() {
         boolean isSuccessor = begun
                 || observed.candidate()

@@ -92,14 +92,12 @@ abstract class NodesChangeCommand implements Callable<Integer> {
         ChangeExecutor run = new ChangeExecutor(
                 api, change, nodeId, hosting, new ChangeObserver(api, hosting, nodeId, at), timeout, step -> {
                     if (!json) {
-                        invocation
-                                .out()
-                                .println("  " + step.step() + String.format(Locale.ROOT, " (%.1f s)", step.seconds()));
+                        invocation.print("  " + step.step() + String.format(Locale.ROOT, " (%.1f s)", step.seconds()));
                         invocation.out().flush();
                     }
                 });
         ChangeExecutor.Outcome outcome = run.run();
-        invocation.out().println(json ? Json.pretty(outcome) : outcome.result());
+        invocation.print(json ? Json.pretty(outcome) : outcome.result());
         return ExitCode.OK;
     }
 }

@@ -5,7 +5,6 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.TlsOptions;
-import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.protocol.api.FormRequest;
@@ -73,12 +72,10 @@ final class NodesFormCommand implements Callable<Integer> {
                 .orElseThrow(() -> AdminApi.noAnswer(node));
         ApiErrors.requireSuccess(answer);
         awaitLeader(api, node);
-        invocation
-                .out()
-                .println(
-                        output.isJson()
-                                ? Json.pretty(new Formed(nodeId, name, clusterId))
-                                : nodeId + " is the first node of cluster " + name + " (" + clusterId + ")");
+        output.print(
+                invocation,
+                new Formed(nodeId, name, clusterId),
+                nodeId + " is the first node of cluster " + name + " (" + clusterId + ")");
         return ExitCode.OK;
     }
 

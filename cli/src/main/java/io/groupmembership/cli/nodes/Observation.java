@@ -53,7 +53,7 @@ record Observation(
                 .findFirst();
     }
 
-    /** False for a new leader, which has not heard from the others yet. */
+    /** Returns whether the leader has heard from another peer, if there is one. A new leader has not. */
     boolean isSettled() {
         return peers().size() <= 1 || leader.silentPeers().size() < peers().size() - 1;
     }

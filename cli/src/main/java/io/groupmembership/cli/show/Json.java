@@ -35,7 +35,7 @@ public final class Json {
         return MAPPER.readValue(json, type);
     }
 
-    /** One line, without spaces. */
+    /** Writes JSON on one line, without spaces. */
     public static byte[] write(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
@@ -44,7 +44,7 @@ public final class Json {
         }
     }
 
-    /** Indented, for people. */
+    /** Writes indented JSON. */
     public static String pretty(Object value) {
         try {
             return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);

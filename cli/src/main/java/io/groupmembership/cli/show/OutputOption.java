@@ -1,5 +1,6 @@
 package io.groupmembership.cli.show;
 
+import io.groupmembership.cli.Invocation;
 import picocli.CommandLine.Option;
 
 /** The output format. */
@@ -12,6 +13,11 @@ public final class OutputOption {
 
     public boolean isJson() {
         return format == OutputFormat.json;
+    }
+
+    /** Prints a command's result: the value as JSON if that format was chosen, and otherwise the text. */
+    public void print(Invocation invocation, Object value, String text) {
+        invocation.print(isJson() ? Json.pretty(value) : text);
     }
 
     public boolean isWide() {

@@ -30,7 +30,10 @@ final class Browser {
         }
     }
 
-    /** Empty if there is no screen, for example over SSH: a text browser would take over the terminal. */
+    /**
+     * Returns the command that opens a browser. It is empty if there is no screen, for example over SSH: a text browser
+     * would take over the terminal.
+     */
     static Optional<String> command(String system, Map<String, String> environment) {
         Optional<String> chosen =
                 Optional.ofNullable(environment.get("BROWSER")).filter(name -> !name.isBlank());

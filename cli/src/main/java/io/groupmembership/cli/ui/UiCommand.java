@@ -46,7 +46,7 @@ public final class UiCommand implements Callable<Integer> {
         }
         try (UiProxy relay = new UiProxy(target.connector(), target.servers())) {
             show(relay.url());
-            invocation.err().println("Press Ctrl-C to stop.");
+            invocation.printErr("Press Ctrl-C to stop.");
             relay.awaitEnd();
             return ExitCode.OK;
         } catch (IOException e) {
@@ -55,7 +55,7 @@ public final class UiCommand implements Callable<Integer> {
     }
 
     private void show(String url) {
-        invocation.out().println(url);
+        invocation.print(url);
         invocation.out().flush();
         if (!printOnly) {
             boolean _ = Browser.open(url, invocation.environment());

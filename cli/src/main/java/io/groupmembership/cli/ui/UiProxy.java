@@ -3,7 +3,6 @@ package io.groupmembership.cli.ui;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.ClusterHeader;
@@ -49,7 +48,7 @@ final class UiProxy implements AutoCloseable {
     private static final int SECRET_BYTES = 24;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Longer than the 15 s between the comments of a stream. */
+    /** The read timeout must exceed the 15 s between the comments of a stream. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(35);
 
     private static final String COOKIE = "gm-ui";
@@ -164,7 +163,7 @@ final class UiProxy implements AutoCloseable {
             HttpURLConnection connection;
             int status;
             try {
-                connection = ApiClient.open(connector, server, request, CONNECT_TIMEOUT, READ_TIMEOUT);
+                connection = connector.begin(server, request, CONNECT_TIMEOUT, READ_TIMEOUT);
                 status = connection.getResponseCode();
             } catch (IOException e) {
                 // try the next one

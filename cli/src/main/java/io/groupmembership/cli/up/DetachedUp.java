@@ -61,7 +61,7 @@ final class DetachedUp {
             boolean ended = !up.isAlive();
             shown = show(log, shown);
             if (ready && !ended) {
-                invocation.out().println("running as process " + up.pid() + "; to stop it: " + nextSteps.down());
+                invocation.print("running as process " + up.pid() + "; to stop it: " + nextSteps.down());
                 return ExitCode.OK;
             }
             if (ended) {

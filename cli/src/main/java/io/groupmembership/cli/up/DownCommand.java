@@ -17,17 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Stops the cluster of a directory: asks its {@code gm up} to end, and kills it after a time limit. */
+/** Stops the cluster of a directory: asks its {@code gm up} to end, and kills it after a timeout. */
 @Command(name = "down", description = "Stop the cluster that gm up runs; its state is kept.")
 public final class DownCommand implements Callable<Integer> {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private final Invocation invocation;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of the cluster (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
     private Optional<Path> data = Optional.empty();
 
     @Mixin
@@ -48,14 +45,12 @@ public final class DownCommand implements Callable<Integer> {
         int orphans = new OrphanedNodes(directory, output.isJson() ? invocation.err() : invocation.out()).stop();
         boolean stopped = supervisor.isPresent() || orphans > 0;
         if (output.isJson()) {
-            invocation.out().println(Json.pretty(new Down(directory.path().toString(), stopped)));
+            invocation.print(Json.pretty(new Down(directory.path().toString(), stopped)));
         } else if (!stopped) {
-            invocation
-                    .out()
-                    .println("nothing is running in " + directory.path()
-                            + (data.isEmpty() ? "; to stop another cluster: gm down --data DIR" : ""));
+            invocation.print("nothing is running in " + directory.path()
+                    + (data.isEmpty() ? "; to stop another cluster: gm down --data DIR" : ""));
         } else {
-            invocation.out().println("stopped; the state is kept in " + directory.path());
+            invocation.print("stopped; the state is kept in " + directory.path());
         }
         if (UpPidFile.read(directory.upFile()).flatMap(UpPidFile::supervisor).isEmpty()) {
             Files.deleteIfExists(directory.upFile());

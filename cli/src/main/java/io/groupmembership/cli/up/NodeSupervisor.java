@@ -16,7 +16,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps the nodes of a {@link LocalCluster} running as {@link RestartDecision} says, with one virtual thread per node. */
+/**
+ * Keeps the nodes of a {@link LocalCluster} running as {@link RestartDecision} says, with one virtual thread per node.
+ */
 public final class NodeSupervisor {
     /** Called on the supervisor's threads. */
     public interface Listener {
@@ -27,7 +29,7 @@ public final class NodeSupervisor {
         /** The list of nodes has changed, and those that had to end have ended. */
         void onNodesChanged(String what);
 
-        /** The node stays down; lastWord is its last message. */
+        /** The node stays down; it is not restarted. */
         void onGaveUp(String nodeId, String lastMessage);
     }
 
@@ -39,10 +41,12 @@ public final class NodeSupervisor {
     private final Object startLock = new Object();
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-    /** Which life of each node is kept running; guarded by {@link #startLock}. */
+    /** The nodes that are kept running, by id; guarded by {@link #startLock}. */
     private final Map<String, SupervisedNode> supervised = new HashMap<>();
 
-    /** One life of a node: from its first start until it should not run any more, across restarts. */
+    /**
+     * A node from its first start until it is stopped or replaced, across restarts. Instances are compared by identity.
+     */
     private static final class SupervisedNode {
         private final LocalNode node;
 
@@ -137,7 +141,7 @@ public final class NodeSupervisor {
         return stopping.getCount() == 0;
     }
 
-    /** Stops restarting, asks the nodes to end, and kills them after the limit. Returns how many were killed. */
+    /** Stops restarting, asks the nodes to end, and kills them after the timeout. Returns how many were killed. */
     public int stop(Duration timeout) {
         synchronized (startLock) {
             stopping.countDown();

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Ends processes that are not our children: asks them, waits, and kills them after the limit. */
+/** Ends processes that are not our children: asks them, waits, and kills them after the timeout. */
 final class ProcessStopper {
     private ProcessStopper() {}
 
@@ -24,7 +24,7 @@ final class ProcessStopper {
         return killed;
     }
 
-    /** Whether the process has ended within the limit. */
+    /** Whether the process has ended within the timeout. */
     static boolean await(ProcessHandle process, Duration timeout) {
         try {
             process.onExit().get(timeout.toNanos(), TimeUnit.NANOSECONDS);

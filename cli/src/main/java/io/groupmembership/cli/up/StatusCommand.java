@@ -40,10 +40,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of the cluster (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
     private Optional<Path> data = Optional.empty();
 
     @Option(
@@ -87,7 +84,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .map(status -> roles.map(known -> withRole(status, known)).orElse(status))
                 .toList();
         if (output == OutputFormat.json) {
-            invocation.out().println(Json.pretty(nodes));
+            invocation.print(Json.pretty(nodes));
         } else {
             Table table = new Table("NODE", "PID", "STATE", "URL", "ROLE", "TERM", "MEMBERS");
             nodes.forEach(n -> table.row(
@@ -103,10 +100,8 @@ public final class StatusCommand implements Callable<Integer> {
         if (up.isPresent()) {
             warnings(directory, cluster, nodes).forEach(invocation.err()::println);
         } else if (data.isEmpty()) {
-            invocation
-                    .err()
-                    .println("nothing is running in " + directory.path()
-                            + "; for another cluster: gm status --data DIR");
+            invocation.printErr(
+                    "nothing is running in " + directory.path() + "; for another cluster: gm status --data DIR");
         }
         return ready.size() > nodes.size() / 2 ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }

@@ -40,8 +40,8 @@ public final class UpCommand implements Callable<Integer> {
     private static final String JAVA_OPTIONS = "GM_NODE_JAVA_OPTIONS";
 
     /**
-     * Java's first compiler only. All nodes share this machine, and each would compile the same code a second time. They
-     * would be ready later, and half as fast in the first minutes.
+     * Limits the nodes to Java's first compiler. All nodes share this machine, and each would compile the same code a
+     * second time. They would be ready later, and half as fast in the first minutes.
      */
     private static final String FIRST_COMPILER = "-XX:TieredStopAtLevel=1";
 
@@ -50,10 +50,7 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "1|3|5", description = "Size of a new cluster (default 3).")
     private Optional<Integer> nodes = Optional.empty();
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The directory of the cluster (default " + Invocation.DEFAULT_DATA_DIRECTORY + ").")
+    @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
     private Optional<Path> data = Optional.empty();
 
     @Option(
@@ -140,10 +137,8 @@ public final class UpCommand implements Callable<Integer> {
             if (plan.isNew()) {
                 directory.create(plan.cluster(), plan.timing());
             } else if (!Files.exists(directory.secretsFile())) {
-                invocation
-                        .out()
-                        .println(directory.secretsFile() + " is missing, so new secrets are created: all members are"
-                                + " removed, and their agents join again");
+                invocation.print(directory.secretsFile() + " is missing, so new secrets are created: all members are"
+                        + " removed, and their agents join again");
             }
             LocalCluster cluster = LocalCluster.open(directory.path(), launch);
             return new ForegroundUp(cluster, invocation.out(), nextSteps, detached).run(readyTimeout);

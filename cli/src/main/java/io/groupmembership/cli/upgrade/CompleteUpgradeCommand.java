@@ -71,7 +71,7 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
                 ? "nothing to do: the format level is already " + done.formatLevel()
                 : "the upgrade is complete: the format level rose from " + done.previousFormatLevel() + " to "
                         + done.formatLevel();
-        invocation.out().println(output.isJson() ? Json.pretty(done) : words);
+        output.print(invocation, done, words);
         return ExitCode.OK;
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ final class CertsCommandTest {
     }
 
     private List<X509Certificate> read(String file) throws Exception {
-        return Pem.readCertificates(Files.readString(directory().resolve(file)));
+        return StrictPem.readCertificates(Files.readString(directory().resolve(file)));
     }
 
     private CertificateAuthority authority() throws Exception {

@@ -2,7 +2,7 @@ package io.groupmembership.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
 import io.groupmembership.cli.Invocation;
@@ -54,7 +54,7 @@ final class LocalTlsTest {
     }
 
     private X509Certificate certificate(String name) throws Exception {
-        return Pem.readCertificates(
+        return StrictPem.readCertificates(
                         Files.readString(directory.tls().certificates().certificateFile(name)))
                 .getFirst();
     }

@@ -73,13 +73,13 @@ public record CertificateRequest(
         }
     }
 
-    /** For a node, which is both a server and a client of other nodes. */
+    /** Creates the request for a node, which is both a server and a client of other nodes. */
     public static CertificateRequest node(String nodeId, List<String> dnsNames, List<String> ips, Duration life) {
         return new CertificateRequest(
                 nodeId, List.of(NODES), dnsNames, ips, Set.of(CertificateUsage.SERVER, CertificateUsage.CLIENT), life);
     }
 
-    /** For a client. */
+    /** Creates the request for a client. */
     public static CertificateRequest client(String name, List<String> groups, Duration life) {
         return new CertificateRequest(name, groups, List.of(), List.of(), Set.of(CertificateUsage.CLIENT), life);
     }

@@ -16,7 +16,7 @@ public record KeyedCertificate(X509Certificate certificate, PrivateKey key) {
      * @throws GeneralSecurityException if one of them is unreadable, or the key belongs to another certificate
      */
     public static KeyedCertificate read(String certificate, String key) throws GeneralSecurityException {
-        return of(Pem.readCertificates(certificate).getFirst(), Pem.readKey(key));
+        return of(StrictPem.readCertificates(certificate).getFirst(), StrictPem.readKey(key));
     }
 
     /** @throws GeneralSecurityException if the key belongs to another certificate */
@@ -33,12 +33,12 @@ public record KeyedCertificate(X509Certificate certificate, PrivateKey key) {
 
     /** The certificate as text. */
     public String certificatePem() {
-        return Pem.certificate(certificate);
+        return StrictPem.certificate(certificate);
     }
 
     /** The key as text, in PKCS #8. */
     public String keyPem() {
-        return Pem.key(key);
+        return StrictPem.key(key);
     }
 
     @Override

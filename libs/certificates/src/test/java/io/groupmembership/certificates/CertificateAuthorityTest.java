@@ -140,10 +140,10 @@ class CertificateAuthorityTest {
         String certificate = authority.keyed().certificatePem();
         String key = authority.keyed().keyPem();
 
-        assertThatThrownBy(() -> Pem.readCertificates("")).isInstanceOf(GeneralSecurityException.class);
-        assertThatThrownBy(() -> Pem.readCertificates(key)).isInstanceOf(GeneralSecurityException.class);
-        assertThatThrownBy(() -> Pem.readKey(certificate)).hasMessage("no private key");
-        assertThatThrownBy(() -> Pem.readKey(key.substring(0, 60) + key.substring(key.indexOf("-----END"))))
+        assertThatThrownBy(() -> StrictPem.readCertificates("")).isInstanceOf(GeneralSecurityException.class);
+        assertThatThrownBy(() -> StrictPem.readCertificates(key)).isInstanceOf(GeneralSecurityException.class);
+        assertThatThrownBy(() -> StrictPem.readKey(certificate)).hasMessage("no private key");
+        assertThatThrownBy(() -> StrictPem.readKey(key.substring(0, 60) + key.substring(key.indexOf("-----END"))))
                 .isInstanceOf(GeneralSecurityException.class);
     }
 
@@ -151,7 +151,7 @@ class CertificateAuthorityTest {
     void aBundleKeepsItsOrder() throws Exception {
         X509Certificate other = CertificateAuthority.create("other", YEAR, now).certificate();
 
-        assertThat(Pem.readCertificates(Pem.certificates(List.of(authority.certificate(), other))))
+        assertThat(StrictPem.readCertificates(StrictPem.certificates(List.of(authority.certificate(), other))))
                 .containsExactly(authority.certificate(), other);
     }
 

@@ -74,7 +74,10 @@ public final class ClientBuilder {
         return servers(urls == null ? null : urls.stream().map(URI::toString).collect(Collectors.joining(",")));
     }
 
-    /** The local API of this process's agent. A lease needs it, also if there are servers. In a pod, the default is the sidecar. */
+    /**
+     * The local API of this process's agent. A lease needs it, also if there are servers. In a pod, the default is the
+     * sidecar.
+     */
     public ClientBuilder agent(@Nullable String url) {
         return set(Setting.AGENT, url);
     }

@@ -141,8 +141,8 @@ public final class GroupWatch implements AutoCloseable {
     }
 
     /**
-     * The members of a view that should get requests, for service discovery. If one of them gave no address, an error is
-     * logged, at most once a minute.
+     * The members of a view that should get requests, for service discovery. If one of them gave no address, an error
+     * is logged, at most once a minute.
      */
     public List<Member> serving(View ofGroup) {
         List<Member> members = ofGroup.members().stream().filter(Member::serves).toList();

@@ -109,7 +109,7 @@ public final class KeyValues {
         return new KeyValues(nodes, nodes.calls(Servers.DEFAULT_TIMEOUT), Servers.namespacePath(namespace));
     }
 
-    /** The same keys, with another time limit for each request. */
+    /** The same keys, with another timeout for each request. */
     public KeyValues withTimeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("limit must be positive");
@@ -172,8 +172,8 @@ public final class KeyValues {
     /**
      * Follows all keys with a prefix, until the result is closed.
      *
-     * @param listener gets each key that exists, and then each change, in order and on one thread. The entry is empty if
-     *     the key was deleted. If it throws, that is logged, and it gets the next change all the same
+     * @param listener gets each key that exists, and then each change, in order and on one thread. The entry is empty
+     *     if the key was deleted. If it throws, that is logged, and it gets the next change all the same
      */
     public KeyWatch watch(String prefix, BiConsumer<String, Optional<Entry>> listener) {
         check("prefix", Names.prefixProblem(prefix));

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
- * Reports the keys with a prefix, and then their changes: see {@link KeyValues#watch}. If the stream breaks, it resumes at
- * the next server. If that no longer has all changes, the values in between are missed, and only the differences are
+ * Reports the keys with a prefix, and then their changes: see {@link KeyValues#watch}. If the stream breaks, it resumes
+ * at the next server. If that no longer has all changes, the values in between are missed, and only the differences are
  * reported. Thread-safe.
  */
 public final class KeyWatch implements AutoCloseable {
@@ -38,7 +38,7 @@ public final class KeyWatch implements AutoCloseable {
     private final Thread follower;
     private final CountDownLatch listed = new CountDownLatch(1);
 
-    /** In another cluster, the same version may have another value. */
+    /** What was last reported for a key. In another cluster, the same version may have another value. */
     private record Reported(long version, int valueHash) {}
 
     KeyWatch(Servers servers, String path, String name, BiConsumer<String, Optional<KeyValues.Entry>> listener) {

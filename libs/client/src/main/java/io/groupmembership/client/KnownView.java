@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /** The view that results from the events of a group's stream. Not thread-safe. */
 final class KnownView {
-    /** By incarnation, which is the join order. */
+    /** The members by incarnation, which is the join order. */
     private final TreeMap<Long, Member> members = new TreeMap<>();
 
     private View last = new View("", "", 0, null, List.of());

@@ -112,7 +112,9 @@ public final class MembershipClient {
         Servers.accepted(calls.send(Request.write("POST", path, body)));
     }
 
-    /** The agent of this process; empty outside a pod if only servers are set, and if its agent has no {@code --listen}. */
+    /**
+     * The agent of this process; empty outside a pod if only servers are set, and if its agent has no {@code --listen}.
+     */
     public Optional<URI> agent() {
         return agent;
     }

@@ -39,7 +39,7 @@ record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, A
         return of(urls, HttpClientTransport.clientBuilder().build(), Optional::empty);
     }
 
-    /** A proxy would reach its own machine instead of the agent. */
+    /** Connects to an agent directly, because a proxy would reach its own machine instead of the agent. */
     static Servers ofAgent(URI agent) {
         HttpClient direct = HttpClientTransport.clientBuilder()
                 .proxy(HttpClient.Builder.NO_PROXY)

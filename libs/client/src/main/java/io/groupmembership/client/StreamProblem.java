@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Knows and logs why no server serves a watch. The watch's thread reports; any thread may ask. */
 final class StreamProblem {
-    /** Between two warnings about one outage. */
+    /** The minimum time between two warnings about one outage. */
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final System.Logger log;

@@ -3,8 +3,8 @@ package io.groupmembership.protocol;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What an agent tells a node before the TLS handshake, as further protocols in its ClientHello (ALPN, RFC 7301). Servers
- * that don't know them ignore them. A hint proves nothing, and grants no right.
+ * What an agent tells a node before the TLS handshake, as further protocols in its ClientHello (ALPN, RFC 7301).
+ * Servers that don't know them ignore them. A hint proves nothing, and grants no right.
  */
 public enum HelloHint {
     /** It is not a member yet. */

@@ -43,7 +43,9 @@ public record HostPort(String host, int port) {
         return new HostPort(host, parsePort(text.substring(colon + 1)));
     }
 
-    /** Whether the host means the caller's own machine everywhere: a loopback address, or localhost. Resolves nothing. */
+    /**
+     * Whether the host means the caller's own machine everywhere: a loopback address, or localhost. Resolves nothing.
+     */
     public boolean isLoopback() {
         String name = host.toLowerCase(Locale.ROOT);
         if (isIpv4(name) || isIpv6(name)) {

@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
  * Tells processes that fail together from those that don't. Two machines rarely have the same label, and then a member
  * only gets another monitor.
  *
- * <p>The label is part of a node's boot id and of an {@link AgentInstance}. All releases store those, so it needs no new
- * format.
+ * <p>The label is part of a node's boot id and of an {@link AgentInstance}. All releases store those, so it needs no
+ * new format.
  *
  * @param label {@value #BITS} bits
  */

@@ -37,7 +37,7 @@ public final class Names {
         return Optional.empty();
     }
 
-    /** For a fencing token, as text. */
+    /** Checks a fencing token that is given as text. */
     public static Optional<String> tokenProblem(String token) {
         boolean digits = token.length() <= 18 && token.chars().allMatch(c -> c >= '0' && c <= '9');
         return digits && !token.isEmpty() && token.charAt(0) != '0'

@@ -7,11 +7,11 @@ import java.util.Optional;
 public enum NamespaceLimit {
     /** Counted as in the store's own limit, with the records of kept members. */
     KEY_BYTES("keyBytes", "bytes of keys", Limits.STORE_BYTES),
-    /** Those with members, a policy or shards. */
+    /** Counts the groups with members, a policy or shards. */
     GROUPS("groups", "groups", Limits.GROUPS),
     MEMBERS("members", "members", Limits.MAX_MEMBERS),
     SHARDS("shards", "shards", Limits.CLUSTER_SHARDS),
-    /** Those of members with three seats, in a second. */
+    /** Counts the heartbeats per second of members with three seats. */
     HEARTBEATS("heartbeats", "short heartbeats a second", 6_000);
 
     /** How many namespaces may have limits of their own. */

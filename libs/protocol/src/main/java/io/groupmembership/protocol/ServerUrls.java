@@ -23,7 +23,7 @@ public record ServerUrls(List<ServerUrl> urls) {
      * @param path precedes the paths of the API: empty, or with a slash at its beginning and none at its end
      */
     public record ServerUrl(boolean tls, HostPort place, String path) {
-        /** Without a path. */
+        /** Creates a URL without a path. */
         public ServerUrl(boolean tls, HostPort place) {
             this(tls, place, "");
         }
@@ -34,7 +34,7 @@ public record ServerUrls(List<ServerUrl> urls) {
         }
     }
 
-    /** Without paths. */
+    /** Creates URLs without paths. */
     public ServerUrls(boolean tls, List<HostPort> places) {
         this(places.stream().map(place -> new ServerUrl(tls, place)).toList());
     }

@@ -26,7 +26,10 @@ public final class Variables {
             TOKEN_FILE WHEN_REPLACED WHILE_LEADER AGENT_JAVA_OPTIONS CPU_LIMITED MAX_SHARDS PRIORITY
             FORWARD_HOOKS FORWARD_PORT FORWARD_PROBES LAUNCHERS TRIAL TRIAL_FILE""");
 
-    /** Those of gm, of the build and its tests, and those that an agent gives its command. A process may inherit them. */
+    /**
+     * The variables of gm, of the build and its tests, and those that an agent gives its command. A process may inherit
+     * them.
+     */
     private static final List<String> OTHER_KNOWN_NAMES = names("""
             AGENT APPLICATION_IMAGE COMMAND_MARK DEBIAN_MIRROR DEBUG DNS_OPTIONS FENCING_TOKEN HELM HOME INCARNATION
             GIVEN_JAVA_TOOL_OPTIONS GIVEN_JDK_JAVA_OPTIONS GIVEN_LC_ALL GIVEN_LD_LIBRARY_PATH GIVEN_SHELLOPTS GIVEN__JAVA_OPTIONS

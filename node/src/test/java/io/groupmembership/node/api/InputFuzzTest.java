@@ -3,7 +3,7 @@ package io.groupmembership.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.node.access.PolicyReader;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
 import io.groupmembership.node.http.problem.ProblemException;
@@ -42,7 +42,7 @@ class InputFuzzTest {
     @FuzzTest
     void certificatesAreReadOrRefused(byte[] bytes) {
         try {
-            assertThat(Pem.readCertificates(text(bytes))).isNotEmpty();
+            assertThat(StrictPem.readCertificates(text(bytes))).isNotEmpty();
         } catch (GeneralSecurityException e) {
             assertThat(e.getMessage()).isNotBlank();
         }

@@ -3,7 +3,7 @@ package io.groupmembership.node.tls;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ public final class TestCertificates {
             Path key = directory.resolve("tls.key");
             Files.writeString(
                     directory.resolve("ca.crt"),
-                    Pem.certificates(Stream.of(bundle)
+                    StrictPem.certificates(Stream.of(bundle)
                             .map(CertificateAuthority::certificate)
                             .toList()));
             Files.writeString(directory.resolve("tls.crt"), keyed.certificatePem());

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.OwnershipGuard;
@@ -154,7 +154,7 @@ final class CaBundlePublisher {
                     .addToLabels(LABEL, label)
                     .addToLabels(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR)
                     .endMetadata()
-                    .withData(Map.of(KEY, Pem.certificates(bundle)))
+                    .withData(Map.of(KEY, StrictPem.certificates(bundle)))
                     .build();
             @Nullable LastWrite last = written.get(namespace);
             if (last != null && last.bundle().equals(bundle)) {
@@ -189,7 +189,7 @@ final class CaBundlePublisher {
     private static List<X509Certificate> certificates(ConfigMap map) {
         @Nullable String text = map.getData() == null ? null : map.getData().get(KEY);
         try {
-            return text == null ? List.of() : Pem.readCertificates(text);
+            return text == null ? List.of() : StrictPem.readCertificates(text);
         } catch (GeneralSecurityException e) {
             return List.of();
         }

@@ -3,7 +3,7 @@ package io.groupmembership.operator.certificate;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.crds.ApiGroup;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -44,7 +44,7 @@ record CertificateSecretCodec(String authorityName, String servingName) {
             KeyedCertificate newest = pair(secret.get(), AUTHORITY_CERTIFICATE, AUTHORITY_KEY);
             List<X509Certificate> previous = text(secret.get(), PREVIOUS).isEmpty()
                     ? List.of()
-                    : Pem.readCertificates(text(secret.get(), PREVIOUS));
+                    : StrictPem.readCertificates(text(secret.get(), PREVIOUS));
             return new ReadResult.Present<>(new CaState(newest, previous, trustedSince(secret.get())));
         } catch (GeneralSecurityException e) {
             return new ReadResult.Unreadable<>(authorityName + ": " + e.getMessage());
@@ -68,10 +68,10 @@ record CertificateSecretCodec(String authorityName, String servingName) {
         Map<String, String> data = new LinkedHashMap<>();
         data.put(
                 AUTHORITY_CERTIFICATE,
-                encoded(Pem.certificates(List.of(authority.newest().certificate()))));
-        data.put(AUTHORITY_KEY, encoded(Pem.key(authority.newest().key())));
+                encoded(StrictPem.certificates(List.of(authority.newest().certificate()))));
+        data.put(AUTHORITY_KEY, encoded(StrictPem.key(authority.newest().key())));
         if (!authority.previous().isEmpty()) {
-            data.put(PREVIOUS, encoded(Pem.certificates(authority.previous())));
+            data.put(PREVIOUS, encoded(StrictPem.certificates(authority.previous())));
         }
         SecretBuilder secret = builder(before, authorityName, "Opaque").withData(data);
         secret.editMetadata().removeFromAnnotations(TRUSTED_SINCE_ANNOTATION).endMetadata();
@@ -88,9 +88,9 @@ record CertificateSecretCodec(String authorityName, String servingName) {
         Map<String, String> data = new LinkedHashMap<>();
         data.put(
                 CERTIFICATE,
-                encoded(Pem.certificates(List.of(serving.certificate().certificate()))));
-        data.put(KEY, encoded(Pem.key(serving.certificate().key())));
-        data.put(AUTHORITY_CERTIFICATE, encoded(Pem.certificates(serving.bundle())));
+                encoded(StrictPem.certificates(List.of(serving.certificate().certificate()))));
+        data.put(KEY, encoded(StrictPem.key(serving.certificate().key())));
+        data.put(AUTHORITY_CERTIFICATE, encoded(StrictPem.certificates(serving.bundle())));
         return builder(before, servingName, "kubernetes.io/tls").withData(data).build();
     }
 
@@ -116,7 +116,7 @@ record CertificateSecretCodec(String authorityName, String servingName) {
     /** Treats an unreadable bundle as missing: it is written again. */
     private static List<X509Certificate> bundle(Secret secret) {
         try {
-            return Pem.readCertificates(text(secret, AUTHORITY_CERTIFICATE));
+            return StrictPem.readCertificates(text(secret, AUTHORITY_CERTIFICATE));
         } catch (GeneralSecurityException e) {
             return List.of();
         }

@@ -3,7 +3,7 @@ package io.groupmembership.operator.certificate;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhook;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfiguration;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.operator.certificate.CertificateRotation.TrustStore;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -60,7 +60,7 @@ public final class WebhookCertificates {
                 return new ReadResult.Unreadable<>("the bundle is missing, or differs between webhooks");
             }
             try {
-                return new ReadResult.Present<>(Pem.readCertificates(
+                return new ReadResult.Present<>(StrictPem.readCertificates(
                         new String(Base64.getDecoder().decode(bundles.getFirst()), StandardCharsets.US_ASCII)));
             } catch (GeneralSecurityException | IllegalArgumentException e) {
                 return new ReadResult.Unreadable<>("the bundle can't be read");
@@ -71,7 +71,8 @@ public final class WebhookCertificates {
         public boolean publish(List<X509Certificate> bundle) {
             return objects.patchCaBundle(
                     configuration.orElseThrow(),
-                    Base64.getEncoder().encodeToString(Pem.certificates(bundle).getBytes(StandardCharsets.US_ASCII)));
+                    Base64.getEncoder()
+                            .encodeToString(StrictPem.certificates(bundle).getBytes(StandardCharsets.US_ASCII)));
         }
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.testing.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +81,7 @@ class CertificateSecretCodecTest {
     @Test
     void anUnreadableSecretIsReportedAsUnreadable() {
         Secret good = CertificateSecretCodec.WEBHOOK.write(Optional.empty(), serving);
-        String otherKey = Pem.key(ISSUER.issueCa(now).key());
+        String otherKey = StrictPem.key(ISSUER.issueCa(now).key());
         List<Secret> bad = List.of(
                 new SecretBuilder(good).withData(null).build(),
                 with(good, "tls.crt", ""),

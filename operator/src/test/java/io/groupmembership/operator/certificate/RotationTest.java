@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfiguration;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -186,7 +186,7 @@ class RotationTest {
         try {
             String text =
                     configuration.getWebhooks().getFirst().getClientConfig().getCaBundle();
-            return Pem.readCertificates(new String(Base64.getDecoder().decode(text), StandardCharsets.US_ASCII));
+            return StrictPem.readCertificates(new String(Base64.getDecoder().decode(text), StandardCharsets.US_ASCII));
         } catch (GeneralSecurityException e) {
             throw new AssertionError("the bundle that was published can't be read", e);
         }

@@ -15,8 +15,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Makes {@link Isolated} hold across the test processes of one {@code gm test}: no other class named {@code *IT} runs beside
- * such a class. It is for classes that use up all processors, and would make others miss their time limits.
+ * Makes {@link Isolated} hold across the test processes of one {@code gm test}: no other class named {@code *IT} runs
+ * beside such a class. It is for classes that use up all processors, and would make others miss their time limits.
  */
 public final class Isolation implements TestExecutionListener {
     private static volatile boolean isWaiting;

@@ -11,8 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Relays TCP connections to a port on loopback, and can silence them: they stay open, but nothing passes, not even their
- * end. A client sees the same if a machine or a load balancer vanishes without a reset.
+ * Relays TCP connections to a port on loopback, and can silence them: they stay open, but nothing passes, not even
+ * their end. A client sees the same if a machine or a load balancer vanishes without a reset.
  */
 public final class SilencingRelay implements AutoCloseable {
     private final ServerSocket listening = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());

@@ -14,7 +14,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Gives every test a time limit, and also the setup and teardown between tests. At the limit, it prints the test and
+ * Gives every test a timeout, and also the setup and teardown between tests. At the limit, it prints the test and
  * all threads, and ends the JVM with its child processes, which fails the build.
  *
  * <p>JUnit's default timeout would not cover jqwik, and its interrupt would not end a deadlock.

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A program that gets a cache. The JVM accepts a cache only with the runtime, jars and arguments that it was recorded
- * with. The jars may move to another directory together, if they keep their sizes and times.
+ * A program that gets an AOT cache. The JVM accepts a cache only with the runtime, jars and arguments that it was
+ * recorded with. The jars may move to another directory together, if they keep their sizes and times.
  *
  * <p>Recording and creating the cache are two steps, because the runtimes of the images can't start the second process
  * that {@code -XX:AOTCacheOutput} needs.
@@ -23,7 +23,10 @@ import java.util.Optional;
  * @param work a directory for the recording and for temporary files
  */
 record AotProgram(String name, Path java, Path arguments, Path jar, Path cache, Path work) {
-    /** For a start without a cache, and for writing one. Both take seconds, but over a minute on a busy machine. */
+    /**
+     * How long a start without a cache may take, and likewise writing the cache. Both take seconds, but over a minute
+     * on a busy machine.
+     */
     static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
 
     /** The JVM arguments that make the program write a recording when it ends. */

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /** Runs each command of gm once with simulated answers, in a JVM that records which classes it loads. */
 @Command(name = "cli", description = "Run every command once with simulated answers.")
 final class TrainCliCommand implements Callable<Integer> {
-    /** Long, because the machine may be busy. */
+    /** The timeout is long because the machine may be busy. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final String REHEARSAL = """

@@ -58,7 +58,7 @@ final class TrainingRequests {
         this.out = out;
     }
 
-    /** The requests of clients, while one of them watches the group. */
+    /** Sends the requests of clients, while one of them watches the group. */
     void toNode(int rounds) throws IOException {
         URI node = cluster.url(nodeId);
         // many misses, because the nodes refuse a short lease
@@ -82,7 +82,7 @@ final class TrainingRequests {
         }
     }
 
-    /** The requests of an application and a kubelet, over some heartbeats and changes of the group. */
+    /** Sends the requests of an application and a kubelet, over some heartbeats and changes of the group. */
     void toAgent(URI api, URI probes) throws IOException, InterruptedException {
         HttpURLConnection watch = watch(api, Request.get("/v1/watch"));
         toNode(1);
@@ -94,7 +94,7 @@ final class TrainingRequests {
         watch.disconnect();
     }
 
-    /** The requests of a kubelet, Prometheus and the API server. */
+    /** Sends the requests of a kubelet, Prometheus and the API server. */
     void toOperator(URI probes, URI webhook) {
         for (int round = 0; round < ROUNDS; round++) {
             get(probes, "/q/health/live", "/q/health/ready", "/q/metrics");
@@ -103,7 +103,7 @@ final class TrainingRequests {
     }
 
     private HttpURLConnection watch(URI server, Request request) throws IOException {
-        HttpURLConnection connection = ApiClient.open(administrator, server, request, TIMEOUT, AotProgram.STEP_TIMEOUT);
+        HttpURLConnection connection = administrator.begin(server, request, TIMEOUT, AotProgram.STEP_TIMEOUT);
         out.println("GET " + request.path() + " " + connection.getResponseCode());
         return connection;
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Answer(URI server, int status, Map<String, List<String>> headers, byte[] body) {
-    /** Created at the first use, because that takes longer than a request. */
+    /** Holds the JSON mapper. It is created at the first use, because that takes longer than a request. */
     private static final class Json {
         static final JsonMapper LENIENT = JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

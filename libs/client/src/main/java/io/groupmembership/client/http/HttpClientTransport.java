@@ -138,7 +138,7 @@ public final class HttpClientTransport implements Transport {
         return built.build();
     }
 
-    /** The JDK's exceptions often have no message. */
+    /** Adds an explanation to a failure, because the JDK's exceptions often have no message. */
     private static IOException explained(IOException e) {
         String words = HandshakeFailure.words(e, Optional.empty())
                 .map(text -> text.replace("CAs in --ca", "trusted CAs").replace(": use --certificate and --key", ""))

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request to the first of several nodes that serves it, within one time limit.
+ * Sends a request to the first of several nodes that serves it, within one timeout.
  *
  * <ol>
  *   <li>A round begins with the node that has answered last, so that a dead one delays only one call.
@@ -154,7 +154,7 @@ public final class NodeCalls {
         return share.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : share;
     }
 
-    /** What the last response asks for, within limits. */
+    /** Returns the delay that the last response requests, clamped to the range of the backoff. */
     private static Duration backoff(List<Failure> failures) {
         Duration backoff = Duration.ZERO;
         for (Failure failure : failures) {

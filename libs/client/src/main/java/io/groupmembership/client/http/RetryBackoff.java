@@ -3,7 +3,9 @@ package io.groupmembership.client.http;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The pause after all nodes have failed. It doubles with each round, and is random so that clients spread out. */
+/**
+ * Computes the delay after all nodes have failed. It doubles with each round, and is random so that clients spread out.
+ */
 final class RetryBackoff {
     private static final int MAX_DOUBLINGS = 10;
 

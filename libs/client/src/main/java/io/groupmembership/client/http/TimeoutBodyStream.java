@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a response, with a time limit for each read. The JDK's own stream waits forever, and on Java 17 it also
+ * The body of a response, with a timeout for each read. The JDK's own stream waits forever, and on Java 17 it also
  * ignores interrupts. One thread reads; any thread may close it.
  */
 final class TimeoutBodyStream extends InputStream implements HttpResponse.BodySubscriber<InputStream> {
@@ -80,7 +80,7 @@ final class TimeoutBodyStream extends InputStream implements HttpResponse.BodySu
         return count;
     }
 
-    /** False at the end. */
+    /** Waits until there is data to read. Returns false at the end of the body. */
     private boolean fill() throws IOException {
         while (!buffer.hasRemaining() && !ended) {
             if (buffers.hasNext()) {

@@ -3,8 +3,8 @@ package io.groupmembership.protocol.client;
 /**
  * Converts the agent's times to this process's clock, which may count from another moment, as in an LXC container.
  *
- * <p>The agent wrote each answer after its request was sent, and before the answer was read. That bounds the offset. The
- * lowest offset that fits is used, so a lease ends early if in doubt, however late an answer is read. Thread-safe.
+ * <p>The agent wrote each answer after its request was sent, and before the answer was read. That bounds the offset.
+ * The lowest offset that fits is used, so a lease ends early if in doubt, however late an answer is read. Thread-safe.
  */
 final class ClockOffset {
     /** A reading of this process's clock may be ahead by this much. */
@@ -26,12 +26,15 @@ final class ClockOffset {
         return endsNanos + offsetNanos - TICK_NANOS;
     }
 
-    /** False if a tenth of the last lease is in doubt. A request that is answered at once removes that doubt. */
+    /**
+     * Returns false if the offset is uncertain by a tenth of the last lease. A request that is answered at once makes
+     * it precise.
+     */
     synchronized boolean isPrecise() {
         return isPrecise;
     }
 
-    /** A new connection may reach another agent. */
+    /** Discards the measured offset, because a new connection may reach another agent. */
     synchronized void forget() {
         offsetNanos = Long.MIN_VALUE;
     }

@@ -15,13 +15,13 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The requests of one reader to its agent. */
+/** Sends the requests of one reader to its agent over HTTP. */
 final class HttpAgentReader implements AgentReader {
     private static final int TIMEOUT_MILLIS = 2_000;
     /** An agent sends something every 15 seconds, and may need 30 to find a node that answers. */
     private static final int LONG_TIMEOUT_MILLIS = 45_000;
 
-    /** Enough for all shards of a group. */
+    /** The largest response that is read. It is enough for all shards of a group. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
     private static final String SELF = "/v1/self?";

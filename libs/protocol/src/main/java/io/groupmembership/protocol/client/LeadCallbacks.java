@@ -79,7 +79,10 @@ final class LeadCallbacks {
         news.release();
     }
 
-    /** Call this once {@code leading} is 0 for good. Waits for the last callback and task, but no longer than the limit. */
+    /**
+     * Call this once {@code leading} is 0 for good. Waits for the last callback and task, but no longer than the
+     * timeout.
+     */
     void close(Duration timeout) {
         closed = true;
         news.release();

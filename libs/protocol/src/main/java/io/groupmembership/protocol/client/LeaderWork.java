@@ -7,7 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link Lease.Work} on a thread of its own for as long as the process leads, and resigns if it keeps failing. */
+/**
+ * Runs a {@link Lease.Work} on a thread of its own for as long as the process leads, and resigns if it keeps failing.
+ */
 final class LeaderWork implements Lease.Listener {
     private static final System.Logger LOG = System.getLogger(Lease.class.getName());
 

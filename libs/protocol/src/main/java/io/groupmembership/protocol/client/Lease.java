@@ -41,7 +41,7 @@ import java.util.Optional;
 public final class Lease implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Lease.class.getName());
 
-    /** Between two requests to an agent that is older, or has ended its stream. */
+    /** The interval between requests to an agent that is older, or has ended its stream. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -84,10 +84,11 @@ public final class Lease implements AutoCloseable {
     @FunctionalInterface
     public interface Work {
         /**
-         * Runs on a thread of its own. Return once the term has ended, and nothing acts with its token any more: the next
-         * member then leads at once. After an exception at that point, it waits for the end of the lease.
+         * Runs on a thread of its own. Return once the term has ended, and nothing acts with its token any more: the
+         * next member then leads at once. After an exception at that point, it waits for the end of the lease.
          *
-         * <p>If this ends earlier, it is called again after a pause. After three exceptions in a row, the member resigns.
+         * <p>If this ends earlier, it is called again after a pause. After three exceptions in a row, the member
+         * resigns.
          */
         void run(Term term) throws Exception;
     }
@@ -108,7 +109,7 @@ public final class Lease implements AutoCloseable {
     private volatile boolean closed;
 
     private volatile long closeEndsNanos;
-    /** Used only by the refreshing thread. */
+    /** Whether this process has led. Only the refresh thread uses it. */
     private boolean hasLed;
     /** The level at which a failed request was logged, until an answer arrives. Used only by the refreshing thread. */
     private Level logged = Level.OFF;
@@ -180,8 +181,8 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Runs the task on this thread if this process leads. A planned handover and {@link #close} wait for the task, but
-     * only for the rest of the lease, or for the agent's {@code --stop-grace}. Nothing interrupts a task that takes longer:
-     * it runs beside the next leader.
+     * only for the rest of the lease, or for the agent's {@code --stop-grace}. Nothing interrupts a task that takes
+     * longer: it runs beside the next leader.
      *
      * @return whether the task has run
      * @throws IllegalStateException if this lease has no listener; {@link Listener#NONE} is enough
@@ -211,8 +212,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Ends the term if this process leads. The next member leads once the work has stopped, and this one goes to the back
-     * of the line.
+     * Ends the term if this process leads. The next member leads once the work has stopped, and this one goes to the
+     * back of the line.
      *
      * @throws IOException if the agent has not confirmed it; repeating the call does no harm
      */
@@ -300,8 +301,8 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Makes the lease invalid from now on, and tells the agent that this process no longer acts as the leader. So stop
-     * the leader's work first, or in {@link Listener#lost}: this waits for that callback, at most until the lease or the
-     * agent's grace time would have ended. The member stays in its group.
+     * the leader's work first, or in {@link Listener#lost}: this waits for that callback, at most until the lease or
+     * the agent's grace time would have ended. The member stays in its group.
      */
     @Override
     public void close() {

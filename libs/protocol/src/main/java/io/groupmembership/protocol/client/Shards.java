@@ -40,15 +40,15 @@ public final class Shards implements AutoCloseable {
     /** Is told when this process gains and loses a shard. All calls are on one thread that belongs to this class. */
     public interface Handler {
         /**
-         * Start the shard's work on another thread, and return. If this throws an exception, {@link #stop} is
-         * called. Once that has succeeded, this call is repeated after a pause. After three failures in a row, the shard
-         * moves to another member.
+         * Start the shard's work on another thread, and return. If this throws an exception, {@link #stop} is called.
+         * Once that has succeeded, this call is repeated after a pause. After three failures in a row, the shard moves
+         * to another member.
          */
         void start(int shard, long token);
 
         /**
-         * Return only when nothing works on the shard any more: its next owner may start as soon as this has returned, and
-         * at the end of the lease in any case. If this throws an exception, the next owner waits for that end.
+         * Return only when nothing works on the shard any more: its next owner may start as soon as this has returned,
+         * and at the end of the lease in any case. If this throws an exception, the next owner waits for that end.
          */
         void stop(int shard);
     }
@@ -220,7 +220,7 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Ends early if there is news, because a stop must not wait for many starts. */
+    /** Starts shards. It returns early if a newer answer arrives, because a stop must not wait for many starts. */
     private void start(ShardsAnswer answer, Map<Integer, Long> wanted) {
         for (Map.Entry<Integer, Long> grant : wanted.entrySet()) {
             if (latest.version() != answer.version() || wanted(latest).isEmpty()) {
@@ -251,7 +251,10 @@ public final class Shards implements AutoCloseable {
         retries.put(shard, new Retry(token, failures.plusOne(System.nanoTime())));
     }
 
-    /** Nothing may end this thread: the other one would go on asking for shards that nobody starts or stops. */
+    /**
+     * Calls the handler and catches its failures. If this thread ended, the request thread would go on requesting
+     * shards that nobody starts or stops.
+     */
     private static boolean invokeHandler(Runnable callback, String name, int shard) {
         try {
             callback.run();
@@ -279,8 +282,8 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * Stops all shards and gives them back. Waits for {@link Handler#stop}, at most until the lease or the agent's grace time
-     * would have ended. The member stays in its group.
+     * Stops all shards and gives them back. Waits for {@link Handler#stop}, at most until the lease or the agent's
+     * grace time would have ended. The member stays in its group.
      */
     @Override
     public void close() {

@@ -46,7 +46,7 @@ record ShardsAnswer(long version, int count, Map<Integer, Long> tokens, long end
         return endsNanos - nowNanos > 0 ? tokens : Map.of();
     }
 
-    /** Answers to two requests may overtake each other. */
+    /** Compares two answers by age, because answers to two requests may overtake each other. */
     boolean isNewerThan(ShardsAnswer other) {
         return version == other.version ? endsNanos - other.endsNanos > 0 : version > other.version;
     }

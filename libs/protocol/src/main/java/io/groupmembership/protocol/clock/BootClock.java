@@ -51,7 +51,7 @@ public final class BootClock implements LeaseClock {
         }
     }
 
-    /** Selected at the first use. */
+    /** Holds the clock, which is selected at the first use. */
     private static final class Chosen {
         static final BootClock CLOCK = choose();
     }

@@ -2,7 +2,9 @@ package io.groupmembership.protocol.heartbeat;
 
 import java.util.List;
 
-/** Whether a member can take the lead or a shard. Its agent says so in each answer, so the order is part of the format. */
+/**
+ * Whether a member can take the lead or a shard. Its agent says so in each answer, so the order is part of the format.
+ */
 public enum Availability {
     /** Agents of 0.3.0 and earlier always say this. */
     AVAILABLE,

@@ -76,7 +76,7 @@ public final class ClusterSecrets {
         return new IllegalArgumentException("cluster secrets, line " + number + ": " + what);
     }
 
-    /** The one that is used for sending. */
+    /** Returns the secret that is used for sending. */
     public ClusterSecret inUse() {
         return secrets.get(secrets.size() - 1);
     }
@@ -90,14 +90,14 @@ public final class ClusterSecrets {
         return new ClusterSecrets(List.copyOf(ordered));
     }
 
-    /** All of them, the one in use first. */
+    /** Returns all secrets, the one in use first. */
     public List<ClusterSecret> inUseFirst() {
         List<ClusterSecret> reversed = new ArrayList<>(secrets);
         Collections.reverse(reversed);
         return List.copyOf(reversed);
     }
 
-    /** The one with the key id of a datagram. */
+    /** Finds the secret with the key id of a datagram. */
     public Optional<ClusterSecret> find(int keyId) {
         for (ClusterSecret secret : secrets) {
             if (secret.keyId() == keyId) {

@@ -73,17 +73,17 @@ public final class Datagram {
                 && keyId() != 0;
     }
 
-    /** Only for a well-formed datagram. */
+    /** Returns the type. The datagram must be well-formed. */
     public DatagramType type() {
         return DatagramType.ofCode(bytes[3]);
     }
 
-    /** 1 to 65535. */
+    /** Returns the id of the key, from 1 to 65535. */
     public int keyId() {
         return ((bytes[4] & 0xFF) << 8) | (bytes[5] & 0xFF);
     }
 
-    /** 0 to 3. */
+    /** Returns the seat, from 0 to 3. */
     public int seat() {
         return bytes[6];
     }
@@ -158,7 +158,7 @@ public final class Datagram {
         return number(56);
     }
 
-    /** Of a ping or a confirmation. */
+    /** Only a ping or a confirmation has this field. */
     public long ownPosition() {
         return number(56);
     }

@@ -15,7 +15,7 @@ public final class DatagramSeal {
         System.arraycopy(signature, 0, bytes, Datagram.HMAC_OFFSET, Datagram.HMAC_BYTES);
     }
 
-    /** Takes the same time, no matter where a wrong seal differs. */
+    /** Verifies the HMAC in constant time. */
     public boolean isAuthentic(Datagram datagram, HeartbeatKey key) {
         byte[] bytes = datagram.bytes();
         hmac.sign(key.bytes(), bytes, Datagram.HMAC_OFFSET, signature);

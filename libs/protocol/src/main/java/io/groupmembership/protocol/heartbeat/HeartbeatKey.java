@@ -47,7 +47,7 @@ public final class HeartbeatKey {
         return key;
     }
 
-    /** For the answer to a join. */
+    /** Encodes the key for the response to a join. */
     public String base64() {
         return Base64.getEncoder().encodeToString(key);
     }

@@ -53,7 +53,7 @@ public record RequestProof(String memberId, long incarnation, int keyId, String 
         return memberId + " " + incarnation + " " + keyId + " " + bodyHash + " " + seal;
     }
 
-    /** Takes the same time, no matter where a wrong seal differs. */
+    /** Verifies the HMAC in constant time. */
     public boolean isAuthentic(HeartbeatKey key, String method, String target) {
         return MessageDigest.isEqual(
                 seal.getBytes(StandardCharsets.UTF_8),
@@ -75,7 +75,7 @@ public record RequestProof(String memberId, long incarnation, int keyId, String 
         return HexFormat.of().formatHex(seal);
     }
 
-    /** Leaves out the seal, with which the request could be repeated. */
+    /** Leaves out the HMAC, with which the request could be replayed. */
     @Override
     public String toString() {
         return "RequestProof of " + memberId + " incarnation " + incarnation;

@@ -68,7 +68,7 @@ public class Candidacy {
     private final long incarnation;
     private final Promises promises;
     private final Role role;
-    /** As in the newest view; 0 if the member can't lead. */
+    /** The member's lead order in the newest view; 0 if the member can't lead. */
     private long order;
     /** The largest order so far. */
     private long token;
@@ -87,7 +87,7 @@ public class Candidacy {
     private boolean refusesTraffic;
     private OptionalLong pauseEndsNanos = OptionalLong.empty();
 
-    /** Without a check. */
+    /** Creates the candidacy of a member without a check. */
     public Candidacy(long incarnation, Promises promises) {
         this(incarnation, promises, Role.UNCHECKED);
     }
@@ -211,8 +211,8 @@ public class Candidacy {
     }
 
     /**
-     * Holds the lead for a reader that is still stopping, at most until the end of the member's lease. Returns false if its
-     * promise has run out: the token may have been given up since.
+     * Holds the lead for a reader that is still stopping, at most until the end of the member's lease. Returns false if
+     * its promise has run out: the token may have been given up since.
      */
     public boolean prolong(String reader, long untilNanos, long nowNanos) {
         Optional<Promises.Promise> held = voided ? Optional.empty() : promises.to(reader, nowNanos);

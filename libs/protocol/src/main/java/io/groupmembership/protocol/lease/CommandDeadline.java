@@ -5,12 +5,13 @@ import java.util.OptionalLong;
 /**
  * When one run of a leader's command gets SIGTERM and SIGKILL.
  *
- * <p>The rule: the run holds a {@linkplain Promises promise}, and is killed before that runs out. Each new promise moves
- * the deadline, but only until SIGTERM is due, because a command can't take back its shutdown. The promise is given back
- * only when no process of the run is left. A run that was stopped retires its token, so each run has its own.
+ * <p>The rule: the run holds a {@linkplain Promises promise}, and is killed before that runs out. Each new promise
+ * moves the deadline, but only until SIGTERM is due, because a command can't take back its shutdown. The promise is
+ * given back only when no process of the run is left. A run that was stopped retires its token, so each run has its
+ * own.
  *
- * <p>A planned stop may have a grace time that is longer than the stop time. The run {@linkplain
- * Candidacy#commandRuns holds the lead} meanwhile, and SIGKILL moves with each lease, up to the end of the grace time.
+ * <p>A planned stop may have a grace time that is longer than the stop time. The run {@linkplain Candidacy#commandRuns
+ * holds the lead} meanwhile, and SIGKILL moves with each lease, up to the end of the grace time.
  *
  * <p>Not thread-safe.
  */

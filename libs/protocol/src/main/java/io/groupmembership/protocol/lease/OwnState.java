@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param revoked whether it is on its way out of such a group
  * @param wasDrained whether it was drained when it left; null if it has not, or if that is no longer on record
  * @param shards with the position of this state; null unless it is a member
- * @param idle whether it neither leads, nor is next in line, nor takes shards. A change may wait for the next repetition
+ * @param idle whether it neither leads, nor is next in line, nor takes shards. A change may wait for the next
+ *     repetition
  * @param terminating whether its pod is being deleted
  */
 public record OwnState(
@@ -83,8 +84,8 @@ public record OwnState(
     }
 
     /**
-     * The state of an idle member as one number, which its pings carry. It is the same on every node, and is no hash: two
-     * states never share one. The order of the bits is part of the heartbeat protocol.
+     * The state of an idle member as one number, which its pings carry. It is the same on every node, and is no hash:
+     * two states never share one. The order of the bits is part of the heartbeat protocol.
      */
     public long fingerprint() {
         long bits = leadOrder;

@@ -84,7 +84,7 @@ public class Ownership {
         return isReader(name) ? Optional.of(active) : Optional.empty();
     }
 
-    /** The newest one. */
+    /** Returns the newest list of shards. */
     public ShardList list() {
         return list;
     }
@@ -193,8 +193,8 @@ public class Ownership {
     }
 
     /**
-     * For the agent's own command, whose processes are killed before the lease ends. Its promises never run out, because
-     * a recalled process lives as long as the lease if the agent is frozen.
+     * For the agent's own command, whose processes are killed before the lease ends. Its promises never run out,
+     * because a recalled process lives as long as the lease if the agent is frozen.
      *
      * @param running the grants that still have a process
      */

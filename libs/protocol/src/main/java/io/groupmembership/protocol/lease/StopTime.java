@@ -4,8 +4,8 @@ package io.groupmembership.protocol.lease;
  * How long a command that runs only on the leader has to shut down.
  *
  * <p>The rule: SIGKILL comes a margin before the lease ends, and SIGTERM the stop time before that. Both must fit into
- * what is left of a lease when the next heartbeat is due, or a healthy leader would be stopped. A time that does not fit
- * shrinks to half of that room, and the other half is for late heartbeats.
+ * what is left of a lease when the next heartbeat is due, or a healthy leader would be stopped. A time that does not
+ * fit shrinks to half of that room, and the other half is for late heartbeats.
  *
  * @param nanos between SIGTERM and SIGKILL
  * @param marginNanos the time for the killed processes to end

@@ -3,16 +3,16 @@ package io.groupmembership.protocol.lease;
 import java.util.OptionalLong;
 
 /**
- * Decides when an agent moves its stream to another node. A stream from a node that is frozen or cut off looks
- * like that of a quiet group, so the agent needs another sign that it is missing changes.
+ * Decides when an agent moves its stream to another node. A stream from a node that is frozen or cut off looks like
+ * that of a quiet group, so the agent needs another sign that it is missing changes.
  *
  * <p>The rule: a stream of the member's {@link OwnState} is behind if a heartbeat has carried a later position at which
  * that state changed. Older nodes have neither such streams nor such heartbeats. With them, a later view number is the
- * sign. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a stream
- * brings nothing for one interval, or for a second if that is less, the agent moves. The time doubles with each move
- * that brings no view, so that slow nodes get the time to answer. Once a node has sent the own state of a member without
- * a lease, the agent stays there for eight seconds. Otherwise the agents that an overload has fenced would
- * keep it up by reconnecting.
+ * sign. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a
+ * stream brings nothing for one interval, or for a second if that is less, the agent moves. The time doubles with each
+ * move that brings no view, so that slow nodes get the time to answer. Once a node has sent the own state of a member
+ * without a lease, the agent stays there for eight seconds. Otherwise the agents that an overload has fenced would keep
+ * it up by reconnecting.
  *
  * <p>Not thread-safe.
  */
@@ -31,7 +31,7 @@ public class StreamLag {
 
     private long heardPosition;
 
-    /** From heartbeats without a position. */
+    /** The view number from heartbeats that have no position. */
     private long bareView;
 
     private boolean expectsEvent;
@@ -49,7 +49,7 @@ public class StreamLag {
         this.progressNanos = nowNanos;
     }
 
-    /** For a heartbeat without a position. */
+    /** Records the view number of a heartbeat that has no position. */
     public void heardOf(long view, long intervalNanos, long nowNanos) {
         heardOf(view, 0, intervalNanos, nowNanos);
     }

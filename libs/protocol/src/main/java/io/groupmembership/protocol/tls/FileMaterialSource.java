@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The current content of the files. They are checked on use, at most once in {@link #CHECK_INTERVAL}. If a change is consistent,
- * it is used from then on; otherwise it is ignored and reported once.
+ * The current content of the files. They are checked on use, at most once in {@link #CHECK_INTERVAL}. If a change is
+ * consistent, it is used from then on; otherwise it is ignored and reported once.
  */
 final class FileMaterialSource implements TlsMaterialSource {
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -25,7 +25,7 @@ final class FileMaterialSource implements TlsMaterialSource {
     private TlsMaterial.Texts texts;
 
     private volatile long readNanos;
-    /** Written under the lock only. */
+    /** Why the last reload failed. It is written only under the lock. */
     private String problem = "";
 
     FileMaterialSource(TlsFiles files, Consumer<TlsException> onFailure, LongSupplier nanos) throws TlsException {

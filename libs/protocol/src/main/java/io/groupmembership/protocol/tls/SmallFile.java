@@ -20,7 +20,9 @@ public final class SmallFile {
         return SavedText.ascii(read(file, MAX_PEM_KIB));
     }
 
-    /** @throws IOException if the file has more than {@code mostKib} KiB; devices and pipes have no length to ask for */
+    /**
+     * @throws IOException if the file has more than {@code mostKib} KiB; devices and pipes have no length to ask for
+     */
     public static byte[] read(Path file, int mostKib) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return read(in, mostKib);

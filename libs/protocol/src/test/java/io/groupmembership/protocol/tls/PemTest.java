@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.certificates.CertificateAuthority;
+import io.groupmembership.certificates.StrictPem;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -48,6 +49,12 @@ class PemTest {
             assertThat(Pem.certificates(one.getValue())).as(one.getKey()).containsExactly(certificate);
         }
         assertThat(Pem.certificates(pem + "\n# the next one\n" + pem)).containsExactly(certificate, certificate);
+    }
+
+    @Test
+    void onlyTheStrictReaderRefusesABundleWithAKey() throws GeneralSecurityException {
+        assertThat(Pem.certificates(pem + key)).containsExactly(certificate);
+        assertThatThrownBy(() -> StrictPem.readCertificates(pem + key)).isInstanceOf(GeneralSecurityException.class);
     }
 
     @Test

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
 /**
- * What the tests of a class have started: ended after the class whatever came of it, the last started first, and when
- * this JVM is asked to end. Where a test fails, each says its last words first.
+ * Holds what the tests of a class have started. It is all stopped after the class, whatever the result, the last
+ * started first, and when this JVM is asked to end. Where a test fails, each says its last words first.
  */
 public final class StartedResources
         implements AfterAllCallback, TestExecutionExceptionHandler, LifecycleMethodExecutionExceptionHandler {

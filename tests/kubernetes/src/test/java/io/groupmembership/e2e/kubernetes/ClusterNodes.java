@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 
-/** The ready nodes of a cluster, reached from outside by a port of the machine: which node answers is kube-proxy's choice. */
+/**
+ * The ready nodes of a cluster, reached from outside by a port of the machine: which node answers is kube-proxy's
+ * choice.
+ */
 final class ClusterNodes implements Nodes {
     private final NodeApi outside;
 

@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 
-/** A machine of Kubernetes that is only an object. Its pods are objects too: what a kubelet would say of them, this says. */
+/**
+ * A machine of Kubernetes that is only an object. Its pods are objects too: this class reports their status as a
+ * kubelet would.
+ */
 final class FakeMachine implements StartedResources.Part {
     private static final String NAME = "fake";
     private static final String LEASES = "kube-node-lease";

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Somebody who knows everything of a member but its key. */
+/** Forges the heartbeats of a member, knowing everything about it except its key. */
 final class ForgedHeartbeats {
     private ForgedHeartbeats() {}
 

@@ -109,7 +109,9 @@ final class Kubernetes {
                 .withEnv("KUBELET_ARGS", "--sync-frequency=4s");
     }
 
-    /** Whether its kubelets bring what has changed in a Secret to the pods within half a minute: the image has to help. */
+    /**
+     * Whether its kubelets bring what has changed in a Secret to the pods within half a minute: the image has to help.
+     */
     boolean pollsQuickly() {
         return container.isPresent() && given("GM_KUBERNETES_IMAGE").isEmpty();
     }

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +59,7 @@ class MachinePoolSoak {
     void machinesAreDrainedOneAfterTheOther() throws Exception {
         Stream<String> names = Stream.concat(machines.stream().map(Machine::name), Stream.of(Machine.SERVER));
         for (String machine : names.toList()) {
-            JoinWorkload stream = joins("drain-" + machine);
+            VerifiedJoinLoad stream = joins("drain-" + machine);
             stream.awaitMore(20);
             long begin = System.nanoTime();
             kubernetes.kubectl("drain", machine, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=300s");
@@ -93,7 +93,7 @@ class MachinePoolSoak {
                 .orElseThrow()
                 .getMetadata()
                 .getName();
-        JoinWorkload stream = joins("lost");
+        VerifiedJoinLoad stream = joins("lost");
         stream.awaitMore(20);
         lost.kill();
         stream.awaitMore(20);
@@ -115,8 +115,8 @@ class MachinePoolSoak {
         stream.assertAllThereOnce(0);
     }
 
-    private JoinWorkload joins(String group) throws Exception {
-        return new JoinWorkload(new Group(nodes, namespace.name(), group).withPolicy(Group.SLOW_HEARTBEATS))
+    private VerifiedJoinLoad joins(String group) throws Exception {
+        return new VerifiedJoinLoad(new Group(nodes, namespace.name(), group).withPolicy(Group.SLOW_HEARTBEATS))
                 .clients(4, Duration.ofMillis(200))
                 .answeredAt(nodes.address())
                 .start();

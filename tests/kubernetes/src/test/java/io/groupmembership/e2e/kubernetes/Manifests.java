@@ -2,7 +2,7 @@ package io.groupmembership.e2e.kubernetes;
 
 import java.util.Arrays;
 
-/** What users write. APPLICATION_IMAGE stands for an image with a shell. */
+/** The manifests that users would write. APPLICATION_IMAGE stands for an image with a shell. */
 final class Manifests {
     /** What an application needs in a namespace with the Pod Security level restricted. */
     static final String RESTRICTED = "{runAsNonRoot: true, runAsUser: 1000, allowPrivilegeEscalation: false,"
@@ -52,7 +52,10 @@ final class Manifests {
                 """.formatted(name, group, replicas, String.join("\n      ", morePodSpec));
     }
 
-    /** A group whose members are the endpoints of the Service {@code GROUP-members}, its leader that of {@code GROUP-leader}. */
+    /**
+     * A group whose members are the endpoints of the Service {@code GROUP-members}, its leader that of
+     * {@code GROUP-leader}.
+     */
     static String groupWithService(String group, String cluster) {
         return """
                 apiVersion: groupmembership.io/v1alpha1

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
@@ -129,7 +129,7 @@ class OwnCertificatesIT {
     }
 
     private static boolean serves(OutsideClient nodes, Path certificates) throws IOException, GeneralSecurityException {
-        Certificate wanted = Pem.readCertificates(Files.readString(certificates.resolve("node-1/tls.crt")))
+        Certificate wanted = StrictPem.readCertificates(Files.readString(certificates.resolve("node-1/tls.crt")))
                 .getFirst();
         try (OutsideClient fresh = nodes.another()) {
             return wanted.equals(fresh.send(fresh.get("/q/health/live"))

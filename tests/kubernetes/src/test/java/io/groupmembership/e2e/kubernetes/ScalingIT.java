@@ -3,8 +3,8 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.testing.Needs;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -53,7 +53,7 @@ class ScalingIT {
     @Test
     @Order(1)
     void fromOneToThreeToFiveAndBackNoJoinThatWasAcknowledgedIsLost() throws Exception {
-        JoinWorkload stream = joins("calm");
+        VerifiedJoinLoad stream = joins("calm");
         stream.awaitMore(50);
         scale(3);
         namespace.assertRaftConfiguration("demo", 3);
@@ -66,7 +66,7 @@ class ScalingIT {
     @Order(2)
     void theOperatorIsKilledAtEachStep() throws Exception {
         try (OperatorStepHook steps = new OperatorStepHook(namespace, "demo", _ -> killOperator())) {
-            JoinWorkload stream = joins("no-operator");
+            VerifiedJoinLoad stream = joins("no-operator");
             upAndDown(stream);
             end("3 -> 5 -> 3, the operator killed after " + steps.words(), stream);
             assertThat(steps.words()).hasSizeGreaterThanOrEqualTo(4);
@@ -76,7 +76,7 @@ class ScalingIT {
     @Test
     @Order(3)
     void aNodeIsKilledAtEachStep() throws Exception {
-        JoinWorkload stream = joins("no-node");
+        VerifiedJoinLoad stream = joins("no-node");
         try (OperatorStepHook steps = new OperatorStepHook(
                 namespace,
                 "demo",
@@ -95,14 +95,14 @@ class ScalingIT {
     }
 
     /** Each node answers for the members that it monitors. */
-    private JoinWorkload joins(String group) throws Exception {
-        return new JoinWorkload(new Group(nodes, namespace.name(), group).withPolicy(Group.SLOW_HEARTBEATS))
+    private VerifiedJoinLoad joins(String group) throws Exception {
+        return new VerifiedJoinLoad(new Group(nodes, namespace.name(), group).withPolicy(Group.SLOW_HEARTBEATS))
                 .clients(CLIENTS, REST)
                 .answeredAt(nodes.address())
                 .start();
     }
 
-    private void upAndDown(JoinWorkload stream) {
+    private void upAndDown(VerifiedJoinLoad stream) {
         scale(5);
         namespace.assertRaftConfiguration("demo", 5);
         stream.awaitMore(50);
@@ -111,7 +111,7 @@ class ScalingIT {
         stream.awaitMore(50);
     }
 
-    private static void end(String what, JoinWorkload stream) throws InterruptedException {
+    private static void end(String what, VerifiedJoinLoad stream) throws InterruptedException {
         stream.stop();
         System.out.println(what + ": " + stream);
         stream.assertAllThereOnce(0);

@@ -5,7 +5,7 @@ import static io.groupmembership.e2e.kubernetes.OutsideClient.as;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.groupmembership.certificates.Pem;
+import io.groupmembership.certificates.StrictPem;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +105,7 @@ final class SecureCluster implements AutoCloseable {
         Path draft = authorities.resolveSibling("ca.crt.new");
         Files.writeString(draft, bundle);
         Files.move(draft, authorities, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        return Pem.readCertificates(bundle);
+        return StrictPem.readCertificates(bundle);
     }
 
     /** The ConfigMap that has the CAs of the cluster. */

@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.Base64;
 import org.junit.jupiter.api.Assumptions;
 
-/** Signs tokens as the API server does, with its key: an API server makes none that is good for less than ten minutes. */
+/**
+ * Signs tokens as the API server does, with its key: an API server makes none that is good for less than ten minutes.
+ */
 final class TokenForger {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a person has who uses a cluster: gm, kubectl and a kubeconfig.
+ * The tools of a cluster's user: gm, kubectl and a kubeconfig.
  *
  * @param kubectl the program
  * @param kubeconfig the file

@@ -3,8 +3,8 @@ package io.groupmembership.e2e.kubernetes;
 import java.util.List;
 
 /**
- * Three pods whose command appends a line to one shared file every 50 ms, and knows nothing about leaders. It is a shell
- * with two children: the writer, and a server for the check.
+ * Three pods whose command appends a line to one shared file every 50 ms, and knows nothing about leaders. It is a
+ * shell with two children: the writer, and a server for the check.
  */
 final class WriterPods {
     static final String GROUP = "writers";

@@ -11,7 +11,9 @@ final class Backlog {
     private static final String KEY = "/v1/namespaces/default/kv/backlog";
     private static final List<String> OCTETS = List.of("Content-Type", "application/octet-stream");
 
-    /** A node purges only whole segments of 32 MB, and keeps 1,000 entries: so large writes come first, then small ones. */
+    /**
+     * A node purges only whole segments of 32 MB, and keeps 1,000 entries: so large writes come first, then small ones.
+     */
     private static final int LARGE_WRITES = 70;
 
     private Backlog() {}

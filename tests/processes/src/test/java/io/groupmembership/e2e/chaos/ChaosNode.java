@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a rig: its place, its volume and, while it runs, its process. For every thread. */
+/**
+ * One node of a {@link ChaosCluster}: its network namespace, its volume and, while it runs, its process. Thread-safe.
+ */
 final class ChaosNode {
     static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
@@ -137,7 +139,7 @@ final class ChaosNode {
         return paused;
     }
 
-    /** Whether it has ended by itself within the limit. */
+    /** Whether it has ended by itself within the timeout. */
     boolean awaitEnd(Duration timeout) throws InterruptedException {
         Process running;
         synchronized (this) {

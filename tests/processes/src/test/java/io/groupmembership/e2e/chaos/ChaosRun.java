@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients at work while a nemesis strikes, and what is found afterwards. */
+/** Runs clients while a nemesis injects faults, and checks the results afterwards. */
 final class ChaosRun {
     private static final int KEY_CLIENTS = 6;
     private static final int GROUP_CLIENTS = 3;

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** What is done to a rig. {@link ChaosCluster#repairAll} ends all of it. */
+/** A fault that is injected into a cluster. {@link ChaosCluster#repairAll} ends all faults. */
 enum Fault {
     /** kill -9 of one node, of the leader as often as of another. */
     KILL {

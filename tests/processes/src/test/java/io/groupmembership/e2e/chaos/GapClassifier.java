@@ -9,8 +9,8 @@ import java.util.Map;
  * Decides what caused a time in which nobody worked, and by when it had to end. The bounds are those of
  * docs/guarantees.md.
  *
- * <p>A gap may last for one failover. A further fault starts that time again, unless the gap is overdue already. A fault
- * of the nodes and a cut of an agent's HTTP each add their own time, once.
+ * <p>A gap may last for one failover. A further fault starts that time again, unless the gap is overdue already. A
+ * fault of the nodes and a cut of an agent's HTTP each add their own time, once.
  */
 record GapClassifier(Duration interval, Duration lease) {
     enum Kind {

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What all clients called and were answered, in a file, and what it comes to. For every thread. */
+/** Records the calls of all clients and their results in a file, and checks them. Thread-safe. */
 final class History implements AutoCloseable {
     private static final ObjectMapper JSON =
             new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_DEFAULT);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Porcupine, with models of a key and of a group; see tests/judge. */
+/** Checks a history with Porcupine, using models of a key and of a group; see tests/judge. */
 final class LinearizabilityChecker {
     private final String program;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Strikes, waits, makes whole, and strikes again, as a seed says, until its time is over. */
+/** Injects a fault, waits, and repairs the cluster, repeatedly until its time is over. A seed chooses the faults. */
 final class Nemesis {
     private static final String PROGRESS = "/v1/namespaces/default/kv/progress";
     private static final List<String> OCTETS = List.of("Content-Type", "application/octet-stream");

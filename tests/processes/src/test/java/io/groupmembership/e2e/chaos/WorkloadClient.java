@@ -2,7 +2,7 @@ package io.groupmembership.e2e.chaos;
 
 import java.io.IOException;
 
-/** Does one thing after the other and writes down what came of it. */
+/** Performs one operation after another, and records each result. */
 interface WorkloadClient {
     void next() throws IOException, InterruptedException;
 }

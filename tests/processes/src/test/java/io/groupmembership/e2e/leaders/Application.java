@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The readers of one agent's {@code /v1/self}, which record their {@link LeadershipRecords}. They outlive the agent. */
+/**
+ * The readers of one agent's {@code /v1/self}, which record their {@link LeadershipRecords}. They outlive the agent.
+ */
 public final class Application {
     private static final Duration BETWEEN_SAMPLES = Duration.ofMillis(5);
     private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(100);

@@ -176,7 +176,10 @@ public final class Candidates implements StartedResources.Part {
         return beliefs.handovers();
     }
 
-    /** What broke the rules of {@link LeadershipRecords} since the last call, and the agents that have ended by themselves. */
+    /**
+     * What broke the rules of {@link LeadershipRecords} since the last call, and the agents that have ended by
+     * themselves.
+     */
     public List<String> newViolations() {
         List<String> violations = new ArrayList<>(beliefs.newViolations());
         violations.addAll(owners.newViolations());

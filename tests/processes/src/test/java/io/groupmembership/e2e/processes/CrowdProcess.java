@@ -21,6 +21,8 @@ record CrowdProcess(Process process) {
     /** The command that runs the agents of the build below this root. */
     static List<String> agentsOf(Path home, int members, String... arguments) {
         Path agent = BuildHome.agentJar(home);
+        // the load tool calls the agent's internal classes, so the agents of 0.3.0 need one that knows their old names
+        Path loadTool = home.equals(BuildHome.PATH) ? home : BuildHome.ofRelease("160be291");
         // a heap that has to grow would pause all agents for seconds
         int megabytes = 1_024 + members / 12;
         return Stream.concat(
@@ -45,7 +47,7 @@ record CrowdProcess(Process process) {
                                 "-cp",
                                 agent
                                         + File.pathSeparator
-                                        + BuildHome.PATH.resolve("cli/bench/target/groupmembership-bench.jar"),
+                                        + loadTool.resolve("cli/bench/target/groupmembership-bench.jar"),
                                 "io.groupmembership.bench.ScriptedCrowd"),
                         Stream.of(arguments))
                 .toList();

@@ -41,8 +41,8 @@ public final class DefaultPod {
 
     /**
      * Today's node with the JVM arguments of its image, as {@code deploy/images/build} puts them together. The JVM
-     * sizes itself for the pod's memory limit, and {@link NodeMemoryUsage} checks that it stays below. A cgroup would also
-     * count the node's files, because the volumes of a rig are in memory.
+     * sizes itself for the pod's memory limit, and {@link NodeMemoryUsage} checks that it stays below. A cgroup would
+     * also count the node's files, because the volumes of a rig are in memory.
      */
     public static NodeLaunch launch() throws IOException {
         return launch(BuildHome.PATH);

@@ -37,8 +37,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thousands of members in one process, at two ports in turn. Each answers heartbeats by the rules that an agent follows,
- * and knows when its lease has run out; those that are killed all fall silent at one instant.
+ * Thousands of members in one process, at two ports in turn. Each answers heartbeats by the rules that an agent
+ * follows, and knows when its lease has run out; those that are killed all fall silent at one instant.
  */
 final class Fleet implements StartedResources.Part {
     private static final int BATCH = 1_000;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where commands find the usual ports free, reach no process but their own, and keep the state of {@code ./gm up} apart:
- * namespaces for the network, processes and mounts. All that runs in it ends with it.
+ * Where commands find the usual ports free, reach no process but their own, and keep the state of {@code ./gm up}
+ * apart: namespaces for the network, processes and mounts. All that runs in it ends with it.
  */
 final class IsolatedMachine implements StartedResources.Part {
     private static final int TIMEOUT_SECONDS = 10;

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The file that all runs of {@code tests/writer} append to. Its order is that of the writes, whatever the clocks say. */
+/**
+ * The file that all runs of {@code tests/writer} append to. Its order is that of the writes, whatever the clocks say.
+ */
 public record Journal(Path file) {
     private static final int TWO_LINES_BYTES = 100;
 

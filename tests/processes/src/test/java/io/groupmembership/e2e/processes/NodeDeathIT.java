@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.e2e.chaos.WrittenKeys;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,7 +146,7 @@ class NodeDeathIT {
     void noAcknowledgedJoinIsLostOrAppliedTwiceWhenTheLeaderIsKilled() throws Exception {
         Group group = new Group(cluster, "stream-kill").withPolicy(Group.SLOW_HEARTBEATS);
         String leader = cluster.leader();
-        JoinWorkload joins = new JoinWorkload(group).start();
+        VerifiedJoinLoad joins = new VerifiedJoinLoad(group).start();
         joins.awaitMore(200);
 
         cluster.kill(leader);
@@ -162,7 +162,7 @@ class NodeDeathIT {
     void aLeaderThatIsAskedToEndHandsOverAndLosesNothing() throws Exception {
         Group group = new Group(cluster, "stream-term").withPolicy(Group.SLOW_HEARTBEATS);
         String leader = cluster.leader();
-        JoinWorkload joins = new JoinWorkload(group).start();
+        VerifiedJoinLoad joins = new VerifiedJoinLoad(group).start();
         joins.awaitMore(200);
 
         cluster.terminate(leader);
@@ -293,7 +293,7 @@ class NodeDeathIT {
     void noAcknowledgedJoinIsLostOrAppliedTwiceWhenTheLeaderIsPaused() throws Exception {
         Group group = new Group(cluster, "stream-pause").withPolicy(Group.SLOW_HEARTBEATS);
         String leader = cluster.leader();
-        JoinWorkload joins = new JoinWorkload(
+        VerifiedJoinLoad joins = new VerifiedJoinLoad(
                         group,
                         cluster.nodeIds().stream()
                                 .filter(id -> !id.equals(leader))

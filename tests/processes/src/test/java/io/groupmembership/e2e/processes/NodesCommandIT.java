@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.io.File;
 import java.io.IOException;
@@ -219,7 +219,7 @@ class NodesCommandIT {
         asked.addAll(List.of(1, 2, 3));
         Group group =
                 new Group(() -> asked.stream().map(this::api).toList(), "stream").withPolicy(Group.SLOW_HEARTBEATS);
-        JoinWorkload joins = new JoinWorkload(group, apis(1, 2, 3, 4, 5).apis())
+        VerifiedJoinLoad joins = new VerifiedJoinLoad(group, apis(1, 2, 3, 4, 5).apis())
                 .clients(3, Duration.ofMillis(50))
                 .start();
         joins.awaitMore(20);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Packets that are lost, until it is ended. */
+/** Drops packets until it is closed. */
 public final class PacketFilter implements StartedResources.Part {
     private static final String PORTS = "-m multiport --dports ";
 

@@ -3,8 +3,9 @@ package io.groupmembership.e2e.processes;
 import java.util.List;
 
 /**
- * Programs that we did not write, with the options that the manual gives for them. Each script runs in a directory of its
- * own. The file {@code work} gets the line "working" when the program is busy; its work is lost unless "done" follows.
+ * Programs that we did not write, with the options that the manual gives for them. Each script runs in a directory of
+ * its own. The file {@code work} gets the line "working" when the program is busy; its work is lost unless "done"
+ * follows.
  */
 enum RealProgram {
     /** The next start finds the database shut down, so it needs no recovery. */

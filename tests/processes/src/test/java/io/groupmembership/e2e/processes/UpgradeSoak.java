@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.client.KeyValues;
 import io.groupmembership.e2e.client.AgedState;
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.e2e.leaders.Application.Readers;
 import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
@@ -110,7 +110,7 @@ class UpgradeSoak {
         agents.forEach(AgentProcess::incarnation);
         JsonNode before = members.view();
         Group joiners = new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS);
-        JoinWorkload joins = startJoins(joiners);
+        VerifiedJoinLoad joins = startJoins(joiners);
 
         // when
         move(released, today, joins, () -> {});
@@ -157,7 +157,7 @@ class UpgradeSoak {
         Candidate oldest = alone.join(BuildHome.ofRelease(FIRST), "oldest", Readers.ALL);
         Map<String, Long> mixedBefore = Group.incarnations(mixed.group().view());
         Map<String, Long> aloneBefore = Group.incarnations(alone.group().view());
-        JoinWorkload joins = startJoins(new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS));
+        VerifiedJoinLoad joins = startJoins(new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS));
         Runnable eachLeadsInTurn = () -> {
             for (Candidate next : List.of(current, acknowledging, old)) {
                 assertThat(mixed.handOver().memberId()).isEqualTo(next.memberId());
@@ -270,7 +270,7 @@ class UpgradeSoak {
             standbys.join(BuildHome.PATH, memberId, Readers.ACKNOWLEDGING);
         }
         Map<String, Long> before = Group.incarnations(mixed.group().view());
-        JoinWorkload joins = startJoins(new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS));
+        VerifiedJoinLoad joins = startJoins(new Group(all, "joiners").withPolicy(Group.SLOW_HEARTBEATS));
         Runnable eachLeadsInTurn = () -> {
             mixed.handOver();
             mixed.handOver();
@@ -368,8 +368,8 @@ class UpgradeSoak {
         return candidates;
     }
 
-    private JoinWorkload startJoins(Group joiners) {
-        JoinWorkload joins = new JoinWorkload(joiners)
+    private VerifiedJoinLoad startJoins(Group joiners) {
+        VerifiedJoinLoad joins = new VerifiedJoinLoad(joiners)
                 .clients(6, Duration.ofMillis(100))
                 .answeredAt(site.address())
                 .start();
@@ -438,7 +438,8 @@ class UpgradeSoak {
      * as there is one, because released leaders can't send a large snapshot. One node needs a snapshot:
      * the first whose two peers are both of this release, so that an election does no harm.
      */
-    private void move(ProcessCluster from, ProcessCluster to, JoinWorkload joins, Runnable onEachMix) throws Exception {
+    private void move(ProcessCluster from, ProcessCluster to, VerifiedJoinLoad joins, Runnable onEachMix)
+            throws Exception {
         NodeMemoryUsage strain = NodeMemoryUsage.of(
                 from.nodeIds().stream().map(from::log).toList(),
                 () -> ofToday.stream().flatMap(launch -> launch.pids().stream()).toList());

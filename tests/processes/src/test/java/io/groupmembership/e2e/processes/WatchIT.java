@@ -3,10 +3,10 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.Group;
-import io.groupmembership.e2e.client.JoinWorkload;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.e2e.client.WatchStream;
 import io.groupmembership.e2e.client.WatchStream.Event;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class WatchIT {
         String other = cluster.otherThan(dies);
         WatchStream first = WatchStream.open(cluster.api(dies), group.path(), "");
         assertThat(first.awaitEvent("the present", event -> true).type()).isEqualTo("snapshot");
-        JoinWorkload joins = new JoinWorkload(group).start();
+        VerifiedJoinLoad joins = new VerifiedJoinLoad(group).start();
         first.awaitEvent("some views", event -> event.view() >= 50);
 
         // when

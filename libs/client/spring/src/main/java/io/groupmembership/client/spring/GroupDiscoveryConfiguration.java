@@ -11,7 +11,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.PropertySource;
 
-/** Creates the discovery clients if the application has Spring Cloud. By default, it also turns off the load balancer's cache. */
+/**
+ * Creates the discovery clients if the application has Spring Cloud. By default, it also turns off the load balancer's
+ * cache.
+ */
 @AutoConfiguration(
         after = GroupMembershipConfiguration.class,
         beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration")
@@ -31,7 +34,9 @@ public class GroupDiscoveryConfiguration {
         return new WatchedGroups(discovery::problems, discovery::knows);
     }
 
-    /** If WebFlux is on the class path, the load balancer asks only reactive clients, even in a blocking application. */
+    /**
+     * If WebFlux is on the class path, the load balancer asks only reactive clients, even in a blocking application.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnReactiveDiscoveryEnabled
     static class Reactive {

@@ -16,8 +16,8 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Creates the client and {@link Leadership}, even without a cluster, so that an application's tests can start. The health
- * indicator exists only in a pod, or if nodes or an agent are set.
+ * Creates the client and {@link Leadership}, even without a cluster, so that an application's tests can start. The
+ * health indicator exists only in a pod, or if nodes or an agent are set.
  */
 @AutoConfiguration
 @Conditional(OnClusterKnown.OrNotDisabled.class)

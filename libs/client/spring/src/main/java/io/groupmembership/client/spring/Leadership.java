@@ -14,9 +14,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes {@link Gained} and {@link Lost} as this application's member gains and loses the lead. The events alternate,
- * on one thread. The first comes after the application's runners have finished, or after they have run for {@code
- * groupmembership.leadership.runner-wait}. The last comes before the other beans stop. Without an agent, there are none.
+ * Publishes {@link Gained} and {@link Lost} as this application's member gains and loses the lead. The events
+ * alternate, on one thread. The first comes after the application's runners have finished, or after they have run for
+ * {@code groupmembership.leadership.runner-wait}. The last comes before the other beans stop. Without an agent, there
+ * are none.
  */
 public final class Leadership implements SmartLifecycle {
     static final String RUNNER_WAIT = "groupmembership.leadership.runner-wait";
@@ -78,7 +79,10 @@ public final class Leadership implements SmartLifecycle {
         }
     }
 
-    /** Synchronized with {@link #open}, because the first event may come before the lease is assigned. */
+    /**
+     * Returns the lease. This is synchronized with {@link #open}, because the first event may come before the lease is
+     * assigned.
+     */
     synchronized Optional<Lease> lease() {
         return lease;
     }

@@ -8,8 +8,8 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Down if the cluster can't be used, or if a view is going stale. A group that never had a view is only listed: its name
- * may come from a caller, or belong to another discovery client.
+ * Down if the cluster can't be used, or if a view is going stale. A group that never had a view is only listed: its
+ * name may come from a caller, or belong to another discovery client.
  */
 final class MembershipHealth implements HealthIndicator {
     private final MembershipClient client;

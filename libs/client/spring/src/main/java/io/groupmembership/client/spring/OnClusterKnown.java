@@ -11,7 +11,9 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Matches if there is somebody to ask, so that the library stays out of the way in an application's own tests. */
+/**
+ * Matches if nodes or an agent are configured, so that the library stays out of the way in an application's own tests.
+ */
 final class OnClusterKnown extends SpringBootCondition {
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -27,7 +29,7 @@ final class OnClusterKnown extends SpringBootCondition {
         }
     }
 
-    /** Asks again at run time. */
+    /** Evaluates the condition again at run time. */
     static boolean holdsIn(Environment environment) {
         return outcome(environment, false).isMatch();
     }

@@ -14,17 +14,23 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Reads and writes certificates and keys as text (RFC 7468). */
-public final class Pem {
+/**
+ * Writes certificates and keys as text (RFC 7468), and reads back what it has written.
+ *
+ * <p>Files from users are read by the lenient {@code Pem} of the protocol library instead. Neither can replace the
+ * other. This one refuses a bundle that contains a private key, so that the operator rewrites it, and it accepts a
+ * certificate under any label.
+ */
+public final class StrictPem {
     private static final String KEY_BEGIN = "-----BEGIN PRIVATE KEY-----";
     private static final String KEY_END = "-----END PRIVATE KEY-----";
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-    private Pem() {}
+    private StrictPem() {}
 
     /** Writes certificates one after the other. */
     public static String certificates(List<X509Certificate> certificates) {
-        return certificates.stream().map(Pem::certificate).collect(Collectors.joining());
+        return certificates.stream().map(StrictPem::certificate).collect(Collectors.joining());
     }
 
     /** Writes a key in PKCS #8. */

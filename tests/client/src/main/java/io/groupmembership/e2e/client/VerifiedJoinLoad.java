@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
  * Clients that join one member after the other through all nodes in turn. What is not acknowledged is asked again, of
  * the next node, with the same Idempotency-Key, until it is.
  */
-public final class JoinWorkload implements StartedResources.Part {
+public final class VerifiedJoinLoad implements StartedResources.Part {
     private static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
     private final Group group;
@@ -45,29 +45,29 @@ public final class JoinWorkload implements StartedResources.Part {
     private volatile boolean givenUp;
 
     /** The stream asks the nodes that run now. */
-    public JoinWorkload(Group group) {
+    public VerifiedJoinLoad(Group group) {
         this(group, group.nodes().apis());
     }
 
-    public JoinWorkload(Group group, List<NodeApi> nodes) {
+    public VerifiedJoinLoad(Group group, List<NodeApi> nodes) {
         this.group = group;
         this.nodes = List.copyOf(nodes);
     }
 
     /** So many clients, each of which rests between two joins. */
-    public JoinWorkload clients(int count, Duration restsFor) {
+    public VerifiedJoinLoad clients(int count, Duration restsFor) {
         clientCount = count;
         rest = restsFor;
         return this;
     }
 
     /** Where the members answer heartbeats, so that they stay for as long as the stream lasts. */
-    public JoinWorkload answeredAt(String address) {
+    public VerifiedJoinLoad answeredAt(String address) {
         heartbeatAddress = address;
         return this;
     }
 
-    public JoinWorkload start() {
+    public VerifiedJoinLoad start() {
         StartedResources.add(this);
         lastNanos.set(System.nanoTime());
         for (int i = 0; i < clientCount; i++) {
