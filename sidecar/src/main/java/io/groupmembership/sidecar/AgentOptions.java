@@ -10,7 +10,7 @@ import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.FenceAction;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ record AgentOptions(
         FenceAction onFence,
         boolean waitsWhenReplaced,
         boolean keep,
-        Optional<WhileLeaderController.Options> whileLeader,
+        Optional<WhileLeaderOptions> whileLeader,
         Optional<Duration> perShard,
         boolean movesFailing,
         int maxShards,

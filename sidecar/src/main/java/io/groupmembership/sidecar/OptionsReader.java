@@ -10,7 +10,7 @@ import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.rules.FenceAction;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -207,8 +207,8 @@ final class OptionsReader {
                 command);
     }
 
-    private Optional<WhileLeaderController.Options> whileLeader(HeartbeatMode mode) throws UsageException {
-        Optional<WhileLeaderController.Options> options = new SupervisionOptionsReader(this).whileLeader();
+    private Optional<WhileLeaderOptions> whileLeader(HeartbeatMode mode) throws UsageException {
+        Optional<WhileLeaderOptions> options = new SupervisionOptionsReader(this).whileLeader();
         if (options.isEmpty()) {
             return options;
         }

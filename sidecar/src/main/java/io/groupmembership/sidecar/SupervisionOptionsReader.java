@@ -6,7 +6,7 @@ import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ record SupervisionOptionsReader(OptionsReader given) {
     /** The scheme, the host with its port, and the rest. */
     private static final Pattern URL = Pattern.compile("(\\w+)://([^/?#]*)(.*)", Pattern.DOTALL);
 
-    Optional<WhileLeaderController.Options> whileLeader() throws UsageException {
+    Optional<WhileLeaderOptions> whileLeader() throws UsageException {
         boolean orSkip = given.isSet("--or-skip");
         if (!orSkip) {
             refuseWithout("--or-skip", "--hold");
@@ -48,7 +48,7 @@ record SupervisionOptionsReader(OptionsReader given) {
             }
             return Optional.empty();
         }
-        return Optional.of(new WhileLeaderController.Options(
+        return Optional.of(new WhileLeaderOptions(
                 duration("--stop-time", DEFAULT_STOP_TIME),
                 given.value("--stop-time") != null,
                 orSkip,

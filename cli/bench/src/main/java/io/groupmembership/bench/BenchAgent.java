@@ -131,7 +131,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     private static boolean isServed(AgentState agent) {
-        return agent.leaseEnd().isPresent() && agent.lifecycle().isInformed();
+        return agent.member().leaseEnd().isPresent() && agent.lifecycle().isInformed();
     }
 
     boolean lacksLeaseOrStream() {

@@ -3,9 +3,9 @@ package io.groupmembership.bench;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.FenceAction;
-import io.groupmembership.sidecar.rules.HealthTracker;
+import io.groupmembership.sidecar.rules.HealthCheckTiming;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -47,7 +47,7 @@ record BenchAgentSettings(String group, String memberId, int nodeCount) implemen
     }
 
     @Override
-    public Optional<WhileLeaderController.Options> whileLeader() {
+    public Optional<WhileLeaderOptions> whileLeader() {
         return Optional.empty();
     }
 
@@ -67,7 +67,7 @@ record BenchAgentSettings(String group, String memberId, int nodeCount) implemen
     }
 
     @Override
-    public Optional<HealthTracker.Timing> check() {
+    public Optional<HealthCheckTiming> check() {
         return Optional.empty();
     }
 }

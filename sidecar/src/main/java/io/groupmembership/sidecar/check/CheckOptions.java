@@ -1,14 +1,14 @@
 package io.groupmembership.sidecar.check;
 
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.sidecar.rules.HealthTracker;
+import io.groupmembership.sidecar.rules.HealthCheckTiming;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
 /** How to check the application. */
 public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start)
-        implements HealthTracker.Timing {
+        implements HealthCheckTiming {
     /** What passes. */
     public sealed interface Target {
         /**

@@ -9,7 +9,6 @@ import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.MemberPaths;
-import io.groupmembership.sidecar.rules.AgentState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,7 +126,7 @@ public final class LocalApi implements Closeable {
         amend("{\"drained\":" + value + "}", response, call -> {
             // the stream may be slower than the answer, after which the application must not be told that it leads
             if (call.status() == 200 && value.equals("true")) {
-                state.update(AgentState::stepDown);
+                state.update(agent -> agent.member().stepDown());
             }
             response.forward(call, "application/json");
         });

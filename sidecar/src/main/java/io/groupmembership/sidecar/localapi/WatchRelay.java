@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.member.LockedAgentState;
-import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.LocalMember;
 import io.groupmembership.sidecar.rules.MemberState;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,8 +56,8 @@ final class WatchRelay implements Closeable {
         try {
             while (!closed) {
                 long after = number;
-                for (AgentState.Change change : state.await(
-                        agent -> Optional.of(agent.changesAfter(after)).filter(all -> !all.isEmpty()))) {
+                for (LocalMember.Change change : state.await(
+                        agent -> Optional.of(agent.member().changesAfter(after)).filter(all -> !all.isEmpty()))) {
                     number = change.number();
                     if (change.state() == MemberState.MEMBER || change.state() == MemberState.FENCED) {
                         sendStateChange(change);
@@ -76,7 +76,7 @@ final class WatchRelay implements Closeable {
         }
     }
 
-    private synchronized void sendStateChange(AgentState.Change change) throws IOException {
+    private synchronized void sendStateChange(LocalMember.Change change) throws IOException {
         pending += "event: " + change.state().word() + "\ndata: "
                 + ClusterJson.object(json -> json.writeNumberField("incarnation", change.incarnation())) + "\n\n";
         if (newlines >= 2) {

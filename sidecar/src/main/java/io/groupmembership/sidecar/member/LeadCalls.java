@@ -33,13 +33,13 @@ final class LeadCalls {
                         .leadRequests()
                         .next()
                         .<Runnable>map(request -> () -> send(request))
-                        .or(() -> agent.leaseRelease().next().map(promise -> () -> releaseLease(promise))))
+                        .or(() -> agent.lifecycle().nextRelease().map(promise -> () -> releaseLease(promise))))
                 .run();
     }
 
     private void releaseLease(LeaseRelease.PromiseRecord promise) {
         Optional<String> failure = new LeaseReleaseCall(nodes, paths).send(promise);
-        state.update(agent -> agent.leaseRelease().onResponse(failure));
+        state.update(agent -> agent.lifecycle().onReleaseResponse(failure));
     }
 
     private void send(RequestRetrier.Request<Step> request) {

@@ -92,7 +92,8 @@ public final class LockedAgentState {
      * the time while a machine is suspended. It wakes up once per lease, however often that is extended.
      */
     public WorkerThread startLeaseTimer() {
-        return new WorkerThread("lease", () -> clock.sleepUntil(await(AgentState::leaseEnd)));
+        return new WorkerThread(
+                "lease", () -> clock.sleepUntil(await(agent -> agent.member().leaseEnd())));
     }
 
     /** Asks until there is an answer. */

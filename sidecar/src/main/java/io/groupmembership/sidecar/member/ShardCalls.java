@@ -47,7 +47,7 @@ final class ShardCalls implements AutoCloseable {
     }
 
     private void readLists() throws InterruptedException {
-        long incarnation = state.await(agent -> agent.shards().nextStream());
+        long incarnation = state.await(agent -> agent.lifecycle().nextShardStream());
         HttpCall call = nodes.call(nodes.current());
         stream = call;
         state.update(agent -> agent.shards().slot().setAbortAction(() -> HttpCall.abort(call)));

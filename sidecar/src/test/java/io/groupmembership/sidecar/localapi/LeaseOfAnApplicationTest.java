@@ -88,7 +88,7 @@ class LeaseOfAnApplicationTest {
                 .isTrue();
         // the library may end it slightly sooner, because it allows for the time that the agent's answer took
         await().pollInterval(Duration.ofMillis(1))
-                .until(() -> state.apply(agent -> agent.leaseEnd().isEmpty()));
+                .until(() -> state.apply(agent -> agent.member().leaseEnd().isEmpty()));
         assertThat(lease.isValid()).isFalse();
         assertThat(lease.incarnation()).isEmpty();
     }

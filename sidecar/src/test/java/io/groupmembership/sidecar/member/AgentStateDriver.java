@@ -134,6 +134,7 @@ public final class AgentStateDriver {
 
     /** What the agent would ask of the nodes now. */
     public static Candidacy.Step next(LockedAgentState state) {
-        return state.apply(agent -> agent.candidacy().next(agent.snapshot().atNanos()));
+        return state.apply(
+                agent -> agent.member().candidacy().next(agent.snapshot().atNanos()));
     }
 }

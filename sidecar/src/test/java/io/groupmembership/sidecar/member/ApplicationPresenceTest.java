@@ -79,7 +79,7 @@ class ApplicationPresenceTest {
 
         state.update(agent -> agent.presence().onCheckResponse(503));
         assertThat(AgentStateDriver.next(state)).isEqualTo(new Step.GiveUp(17));
-        state.update(agent -> agent.candidacy().listed(false, 0));
+        state.update(agent -> agent.member().candidacy().listed(false, 0));
         assertThat(AgentStateDriver.next(state)).isEqualTo(new Step.Nothing());
 
         state.update(agent -> agent.presence().onCheckResponse(200));

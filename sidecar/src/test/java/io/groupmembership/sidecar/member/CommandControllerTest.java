@@ -20,7 +20,7 @@ import io.groupmembership.sidecar.rules.LifecycleAction;
 import io.groupmembership.sidecar.rules.PerShardController;
 import io.groupmembership.sidecar.rules.Signal;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +99,7 @@ class CommandControllerTest {
         settings.hasCommand = !mode.equals("none");
         if (mode.equals("leader") || mode.equals("job")) {
             settings.whileLeader =
-                    Optional.of(new WhileLeaderController.Options(STOP_TIME, false, mode.equals("job"), Duration.ZERO));
+                    Optional.of(new WhileLeaderOptions(STOP_TIME, false, mode.equals("job"), Duration.ZERO));
         }
         settings.perShard = Optional.of(STOP_TIME).filter(_ -> mode.equals("shards"));
         state = settings.state(clock, said::add, said::add);

@@ -129,7 +129,7 @@ class LifecycleLoopTest {
 
     /** This board has no lease, without which the member never says that it leads. */
     private boolean wouldLead() {
-        return state.apply(agent -> agent.candidacy().leads());
+        return state.apply(agent -> agent.member().candidacy().leads());
     }
 
     private MemberSnapshot toldTo(long startedNanos) {

@@ -6,8 +6,8 @@ import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.ManualClock;
-import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.LocalMember;
 import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.MemberState;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +29,7 @@ class LockedAgentStateTest {
 
     /** The changes of the lease so far. */
     private List<String> told() {
-        return state.apply(agent -> agent.changesAfter(0)).stream()
+        return state.apply(agent -> agent.member().changesAfter(0)).stream()
                 .filter(change -> change.state() == MemberState.MEMBER || change.state() == MemberState.FENCED)
                 .map(change -> (change.state() == MemberState.MEMBER ? "believes " : "fenced ") + change.incarnation())
                 .toList();
@@ -86,7 +86,7 @@ class LockedAgentStateTest {
                 .extracting(MemberSnapshot::token)
                 .isEqualTo(20L);
 
-        state.update(AgentState::stepDown);
+        state.update(agent -> agent.member().stepDown());
         assertThat(state.snapshot().leads()).isFalse();
         assertThat(state()).isEqualTo(MemberState.MEMBER);
         assertThat(AgentStateDriver.next(state))
@@ -194,14 +194,15 @@ class LockedAgentStateTest {
 
     @Test
     void aWaitingReaderMissesNoChange() {
-        long number = state.apply(agent -> agent.changesAfter(-1)).getFirst().number();
+        long number =
+                state.apply(agent -> agent.member().changesAfter(-1)).getFirst().number();
         AgentStateDriver.admit(state, 17, 3);
         confirm(17);
         clock.advance(LEASE);
         confirm(17);
-        List<AgentState.Change> changes = state.apply(agent -> agent.changesAfter(number));
+        List<LocalMember.Change> changes = state.apply(agent -> agent.member().changesAfter(number));
         assertThat(changes)
-                .extracting(AgentState.Change::state)
+                .extracting(LocalMember.Change::state)
                 .containsExactly(MemberState.JOINING, MemberState.MEMBER, MemberState.FENCED, MemberState.MEMBER);
     }
 

@@ -11,7 +11,7 @@ import io.groupmembership.sidecar.rules.MemberLifecycle;
 import io.groupmembership.sidecar.rules.PodProbes;
 import io.groupmembership.sidecar.rules.ReaderRegistry;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +53,7 @@ class PodProbesTest {
         settings.probes = probes;
         settings.hooks = hooks;
         settings.trial = Optional.of(Duration.ofSeconds(10));
-        settings.whileLeader =
-                Optional.of(new WhileLeaderController.Options(Duration.ofSeconds(2), false, false, Duration.ZERO));
+        settings.whileLeader = Optional.of(new WhileLeaderOptions(Duration.ofSeconds(2), false, false, Duration.ZERO));
         settings.stop =
                 new StopMethod(StopMethod.DEFAULT.signal(), false, Duration.ofSeconds(30), Optional.empty(), false);
         state = settings.state(clock);

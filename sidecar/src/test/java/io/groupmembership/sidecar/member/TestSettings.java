@@ -6,10 +6,10 @@ import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.DeclaredProbe;
 import io.groupmembership.sidecar.rules.FenceAction;
-import io.groupmembership.sidecar.rules.HealthTracker;
+import io.groupmembership.sidecar.rules.HealthCheckTiming;
 import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public final class TestSettings implements AgentSettings {
     public volatile boolean hasCommand;
     public volatile boolean movesFailing;
     public volatile FenceAction onFence = FenceAction.NOTIFY;
-    public volatile Optional<WhileLeaderController.Options> whileLeader = Optional.empty();
+    public volatile Optional<WhileLeaderOptions> whileLeader = Optional.empty();
     public volatile Optional<Duration> perShard = Optional.empty();
     public volatile StopMethod stop = StopMethod.DEFAULT;
     public volatile List<DeclaredProbe> probes = List.of();
@@ -104,7 +104,7 @@ public final class TestSettings implements AgentSettings {
     }
 
     @Override
-    public Optional<WhileLeaderController.Options> whileLeader() {
+    public Optional<WhileLeaderOptions> whileLeader() {
         return whileLeader;
     }
 
@@ -124,7 +124,7 @@ public final class TestSettings implements AgentSettings {
     }
 
     @Override
-    public Optional<HealthTracker.Timing> check() {
+    public Optional<HealthCheckTiming> check() {
         return Optional.empty();
     }
 

@@ -20,6 +20,7 @@ import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
+import io.groupmembership.sidecar.rules.AgentContext;
 import io.groupmembership.sidecar.rules.AgentLog;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.ApplicationLease;
@@ -136,24 +137,24 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     private RuleFactory parts(Lending lending) {
         return new RuleFactory(Machine.UNKNOWN, new SplittableRandom(number + 4)) {
             @Override
-            protected UUID newInstance() {
+            public UUID newInstance() {
                 return Agent.this.newInstance();
             }
 
             @Override
-            protected Candidacy candidacy(long incarnation, Candidacy.Role role) {
+            public Candidacy candidacy(long incarnation, Candidacy.Role role) {
                 return isReleased
                         ? rules.checkedCandidacy(incarnation, role)
                         : simulation.newCandidacy(incarnation, role, Agent.this::clockNow);
             }
 
             @Override
-            protected Ownership ownership(long nowNanos) {
+            public Ownership ownership(long nowNanos) {
                 return rules.ownership(nowNanos);
             }
 
             @Override
-            protected Duration idleStreamTimeout() {
+            public Duration idleStreamTimeout() {
                 return simulation.parts.idleTimeout(super.idleStreamTimeout());
             }
 
@@ -163,12 +164,12 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
             }
 
             @Override
-            protected StreamLag streamLag(long nowNanos) {
+            public StreamLag streamLag(long nowNanos) {
                 return simulation.parts.streamLag(nowNanos);
             }
 
             @Override
-            protected CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
+            public CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
                 return simulation.parts.deadline(promiseEndsNanos, time);
             }
 
@@ -183,18 +184,18 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
             }
 
             @Override
-            protected LeaseRelease leaseRelease(AgentState agent) {
-                return rules.leaseRelease(agent);
+            protected LeaseRelease leaseRelease(AgentContext context) {
+                return rules.leaseRelease(context);
             }
 
             @Override
-            protected JobLocks jobs(AgentState agent) {
-                return rules.jobs(Agent.this, agent);
+            protected JobLocks jobs(AgentContext context) {
+                return rules.jobs(Agent.this, context);
             }
 
             @Override
-            protected GracefulShutdown shutdown(AgentState agent) {
-                return new GracefulShutdown(agent) {
+            protected GracefulShutdown shutdown(AgentContext context) {
+                return new GracefulShutdown(context) {
                     @Override
                     public boolean begin() {
                         return (simulation.hasJobs || (isCurrent && !isReleased)) && super.begin();
@@ -203,7 +204,7 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
             }
 
             @Override
-            protected Lending lending() {
+            public Lending lending() {
                 return lending;
             }
         };
@@ -335,7 +336,10 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
         if (text.startsWith("fenced ") || text.startsWith("stopping the command, because")) {
             simulation.liveness.ifPresent(liveness -> liveness.harm.onLeaseExpired(this));
         }
-        if (state.leaseEnd().filter(endNanos -> endNanos - clockNow() <= 0).isPresent()) {
+        if (state.member()
+                .leaseEnd()
+                .filter(endNanos -> endNanos - clockNow() <= 0)
+                .isPresent()) {
             throw new Violation("output: " + name() + " says '" + text + "' before it says that it is fenced");
         }
     }
@@ -442,7 +446,8 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     final boolean hasValidLease() {
         return alive
                 && hasLease()
-                && state.leaseEnd()
+                && state.member()
+                        .leaseEnd()
                         .filter(endNanos -> endNanos - clockNow() > 0)
                         .isPresent();
     }
@@ -482,7 +487,7 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
         long incarnation = heartbeat.incarnation();
         request(calls.amend(incarnation, new Amendment.Drained(true)), result -> {
             if (result instanceof Result.Amended && incarnation == heartbeat.incarnation()) {
-                update(AgentState::stepDown);
+                update(rules -> rules.member().stepDown());
             }
         });
     }

@@ -103,8 +103,8 @@ final class AgentCalls {
                 .leadRequests()
                 .next()
                 .ifPresent(request -> sendStep(request.incarnation(), request.content()));
-        state.leaseRelease().next().ifPresent(this::sendLeaseRelease);
-        state.shards().nextStream().ifPresent(this::followLists);
+        state.lifecycle().nextRelease().ifPresent(this::sendLeaseRelease);
+        state.lifecycle().nextShardStream().ifPresent(this::followLists);
         state.shards().reports().next().ifPresent(report -> {
             world.trace(() -> agent.name() + " sends " + report.content());
             send(
@@ -360,7 +360,7 @@ final class AgentCalls {
         Consumer<Optional<String>> finish = failure -> {
             if (!over.getAndSet(true)) {
                 tryAnotherIf(failure.isPresent(), at);
-                agent.update(state -> state.leaseRelease().onResponse(failure));
+                agent.update(state -> state.lifecycle().onReleaseResponse(failure));
             }
         };
         world.timer(agent, world.now() + REQUEST_NANOS, () -> finish.accept(Optional.of("no answer")));

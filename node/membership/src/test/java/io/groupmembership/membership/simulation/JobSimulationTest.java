@@ -6,7 +6,7 @@ import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
-import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.AgentContext;
 import io.groupmembership.sidecar.rules.JobLocks;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +46,8 @@ class JobSimulationTest {
         return List.of(
                 new LeadMutation("a job is free when its reader's stream breaks", "two workers", new Parts() {
                     @Override
-                    JobLocks jobs(Agent agent, AgentState state) {
-                        return new JobLocks(state) {
+                    JobLocks jobs(Agent agent, AgentContext context) {
+                        return new JobLocks(context) {
                             @Override
                             protected boolean mayStillWork(String reader) {
                                 return super.mayStillWork(reader)

@@ -155,6 +155,7 @@ final class LauncherModel implements CommandRun.Launcher, LeaderProcess {
                 && agent.state.snapshot().incarnation() == incarnation) {
             StopTime time = agent.state.application().stopTime();
             if (agent.state
+                    .member()
                     .leaseEnd()
                     .filter(end -> time.terminateAt(end) - agent.clockNow() > 0)
                     .isPresent()) {

@@ -2,7 +2,7 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.AgentContext;
 import io.groupmembership.sidecar.rules.ApplicationLease;
 import io.groupmembership.sidecar.rules.LeaseRelease;
 import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
@@ -64,14 +64,19 @@ class OutlastMutationTest {
                 }),
                 new LeadMutation("the goodbye does not wait for the lease", "accuracy", new Parts() {
                     @Override
-                    LeaseRelease leaseRelease(AgentState agent) {
-                        return new LeaseRelease(agent) {
+                    LeaseRelease leaseRelease(AgentContext context) {
+                        return new LeaseRelease(
+                                context.settings(),
+                                context.timer(),
+                                context.log(),
+                                context.factory().random(),
+                                context.member()) {
                             @Override
                             protected PromiseRecord afterLease() {
                                 return new PromiseRecord(
-                                        agent.snapshot().instance(),
-                                        agent.snapshot().incarnation(),
-                                        agent.snapshot().atNanos(),
+                                        context.member().snapshot().instance(),
+                                        context.member().snapshot().incarnation(),
+                                        context.member().snapshot().atNanos(),
                                         0);
                             }
                         };

@@ -27,6 +27,7 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.protocol.lease.StreamLag;
+import io.groupmembership.sidecar.rules.AgentContext;
 import io.groupmembership.sidecar.rules.AgentLog;
 import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.AgentState;
@@ -146,16 +147,21 @@ class Parts implements SimulatedState.Mutation {
         return new AgentState(settings, parts, output::warn, output, nowNanos);
     }
 
-    JobLocks jobs(Agent agent, AgentState state) {
-        return new JobLocks(state);
+    JobLocks jobs(Agent agent, AgentContext context) {
+        return new JobLocks(context);
     }
 
     ApplicationLease ownLease() {
         return new ApplicationLease();
     }
 
-    LeaseRelease leaseRelease(AgentState agent) {
-        return new LeaseRelease(agent) {};
+    LeaseRelease leaseRelease(AgentContext context) {
+        return new LeaseRelease(
+                context.settings(),
+                context.timer(),
+                context.log(),
+                context.factory().random(),
+                context.member()) {};
     }
 
     SupervisorModel.Mistake supervisorMistake() {

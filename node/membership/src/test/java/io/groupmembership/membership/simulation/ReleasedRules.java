@@ -5,7 +5,7 @@ import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.AgentContext;
 import io.groupmembership.sidecar.rules.ApplicationLease;
 import io.groupmembership.sidecar.rules.LeaseRelease;
 import java.util.List;
@@ -57,10 +57,15 @@ class ReleasedRules extends Parts {
     }
 
     @Override
-    LeaseRelease leaseRelease(AgentState agent) {
-        return new LeaseRelease(agent) {
+    LeaseRelease leaseRelease(AgentContext context) {
+        return new LeaseRelease(
+                context.settings(),
+                context.timer(),
+                context.log(),
+                context.factory().random(),
+                context.member()) {
             @Override
-            protected void onLeaseGranted(long untilNanos) {
+            public void onLeaseGranted(long untilNanos) {
                 if (!rules.contains(Rule.GIVES_UP_ITS_GOODBYE)) {
                     super.onLeaseGranted(untilNanos);
                 }
@@ -72,7 +77,7 @@ class ReleasedRules extends Parts {
     ApplicationLease ownLease() {
         return new ApplicationLease() {
             @Override
-            protected StopTime clampStopTime(StopTime wanted) {
+            public StopTime clampStopTime(StopTime wanted) {
                 return rules.contains(Rule.MOVES_DEADLINES_BACK) ? wanted : super.clampStopTime(wanted);
             }
         };

@@ -4,9 +4,9 @@ import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.FenceAction;
-import io.groupmembership.sidecar.rules.HealthTracker;
+import io.groupmembership.sidecar.rules.HealthCheckTiming;
 import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderController;
+import io.groupmembership.sidecar.rules.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +20,13 @@ record SimulatedAgentOptions(
         int nodeCount,
         HeartbeatMode heartbeat,
         boolean hasCommand,
-        Optional<WhileLeaderController.Options> whileLeader,
+        Optional<WhileLeaderOptions> whileLeader,
         Optional<Duration> perShard,
         StopMethod stop,
         Optional<Timing> check)
         implements AgentSettings {
 
-    record Timing(Duration interval, int failures, Duration start) implements HealthTracker.Timing {}
+    record Timing(Duration interval, int failures, Duration start) implements HealthCheckTiming {}
 
     private static final Timing TIMING = new Timing(Duration.ofSeconds(1), 1, Duration.ofSeconds(1));
 
@@ -53,7 +53,7 @@ record SimulatedAgentOptions(
                 simulation.nodes().size(),
                 client.hasLease() || simulation.parts.leadsWithoutLease() ? HeartbeatMode.UDP : HeartbeatMode.TCP,
                 hasCommand,
-                Optional.of(new WhileLeaderController.Options(stopTime, false, false, Duration.ZERO))
+                Optional.of(new WhileLeaderOptions(stopTime, false, false, Duration.ZERO))
                         .filter(_ -> whileLeader),
                 Optional.of(stopTime).filter(_ -> perShard),
                 new StopMethod(
@@ -78,7 +78,7 @@ record SimulatedAgentOptions(
                 simulation.nodes().size(),
                 HeartbeatMode.UDP,
                 !isPod && (hasDeadlines || random.nextBoolean()),
-                Optional.of(new WhileLeaderController.Options(stopTime, false, false, Duration.ZERO))
+                Optional.of(new WhileLeaderOptions(stopTime, false, false, Duration.ZERO))
                         .filter(_ -> whileLeader),
                 Optional.of(stopTime).filter(_ -> hasDeadlines && !whileLeader),
                 new StopMethod(

@@ -41,7 +41,7 @@ public interface AgentSettings {
     FenceAction onFence();
 
     /** Present if the application runs only on the leader. In a pod, a launcher runs it. */
-    Optional<WhileLeaderController.Options> whileLeader();
+    Optional<WhileLeaderOptions> whileLeader();
 
     /** The stop time, if the command runs once for each shard. */
     Optional<Duration> perShard();
@@ -56,7 +56,7 @@ public interface AgentSettings {
 
     StopMethod stop();
 
-    Optional<? extends HealthTracker.Timing> check();
+    Optional<? extends HealthCheckTiming> check();
 
     /** Those of the containers that run only while the pod leads. */
     default List<DeclaredProbe> probes() {
@@ -104,7 +104,7 @@ public interface AgentSettings {
     }
 
     default boolean skips() {
-        return whileLeader().filter(WhileLeaderController.Options::orSkip).isPresent();
+        return whileLeader().filter(WhileLeaderOptions::orSkip).isPresent();
     }
 
     default Candidacy.Role role() {

@@ -74,7 +74,7 @@ public class ApplicationLease {
     }
 
     /** As much of this stop time as the deadlines so far leave. */
-    protected StopTime clampStopTime(StopTime wanted) {
+    public StopTime clampStopTime(StopTime wanted) {
         if (endsNanos == null) {
             return wanted;
         }

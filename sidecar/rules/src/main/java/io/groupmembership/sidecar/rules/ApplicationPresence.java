@@ -1,6 +1,8 @@
 package io.groupmembership.sidecar.rules;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Notices that the application beside a sidecar has ended. The nodes then usually end the membership, but they need the
@@ -14,13 +16,15 @@ import java.time.Duration;
  *       repeated join makes the nodes check the pod. It is missing if it is not present, and they can't decide.
  * </ol>
  */
-public final class ApplicationPresence {
+public final class ApplicationPresence extends AgentPart {
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(3);
     private static final Duration MIN_DELAY = Duration.ofSeconds(1);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
     private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
-    private final AgentState agent;
+    private final Supplier<Optional<Long>> watchedIncarnation;
+    private final Runnable joinAsNewInstance;
+    private final Runnable repeatJoin;
     private int launchers;
     private long presentUntilNanos;
     private long nextCheckNanos;
@@ -28,10 +32,17 @@ public final class ApplicationPresence {
     private boolean isUndecided;
     private boolean isMissing;
 
-    ApplicationPresence(AgentState agent) {
-        this.agent = agent;
-        launchers = agent.settings.launchers();
-        nextCheckNanos = agent.timer.now();
+    ApplicationPresence(
+            AgentContext context,
+            Supplier<Optional<Long>> watchedIncarnation,
+            Runnable joinAsNewInstance,
+            Runnable repeatJoin) {
+        super(context);
+        this.watchedIncarnation = watchedIncarnation;
+        this.joinAsNewInstance = joinAsNewInstance;
+        this.repeatJoin = repeatJoin;
+        launchers = settings.launchers();
+        nextCheckNanos = timer.now();
     }
 
     void onAdmitted() {
@@ -42,7 +53,7 @@ public final class ApplicationPresence {
 
     private void markPresent() {
         presentUntilNanos =
-                Math.max(agent.timer.after(RECONNECT_TIME), agent.leaseEnd().orElse(Long.MIN_VALUE));
+                Math.max(timer.after(RECONNECT_TIME), member.leaseEnd().orElse(Long.MIN_VALUE));
         isUndecided = false;
     }
 
@@ -62,19 +73,23 @@ public final class ApplicationPresence {
      * process is, the less often the nodes are asked.
      */
     void onRequestOfLaterProcess(long startedNanos, boolean nodesCanTell) {
+        if (member.snapshot().state() != MemberState.MEMBER
+                || watchedIncarnation.get().isEmpty()) {
+            return;
+        }
         if (nodesCanTell) {
-            long tenthNanos = agent.timer.since(startedNanos).toNanos() / 10;
+            long tenthNanos = timer.since(startedNanos).toNanos() / 10;
             check(Math.clamp(tenthNanos, MIN_DELAY.toNanos(), MAX_DELAY.toNanos()));
         } else {
-            agent.lifecycle().joinAsNewInstance();
+            joinAsNewInstance.run();
         }
     }
 
     private void check(long delayNanos) {
-        if (agent.timer.isDueElseWake(nextCheckNanos)) {
-            nextCheckNanos = agent.timer.now() + delayNanos;
-            agent.timer.wakeIn(delayNanos);
-            agent.lifecycle().repeatJoin();
+        if (timer.isDueElseWake(nextCheckNanos)) {
+            nextCheckNanos = timer.now() + delayNanos;
+            timer.wakeIn(delayNanos);
+            repeatJoin.run();
         }
     }
 
@@ -86,34 +101,34 @@ public final class ApplicationPresence {
     public void onCheckResponse(int status) {
         isUndecided = status == 0 || status >= 500;
         needsCheck = isUndecided || status == 429;
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
-    /** Part of {@link AgentState#advanceTo}. */
-    void onTick() {
-        if (!agent.settings.isSidecar() || agent.lifecycle().watch().isEmpty()) {
+    /** Part of each tick. */
+    void onTick(ReaderRegistry readers) {
+        if (!settings.isSidecar() || watchedIncarnation.get().isEmpty()) {
             return;
         }
         // an older operator does not say how many there are
-        launchers = launchers == 0 && agent.readers().countCurrent(true) > 0 ? 1 : launchers;
-        boolean isConnected = agent.readers().countCurrent(launchers > 0) >= Math.max(1, launchers);
+        launchers = launchers == 0 && readers.countCurrent(true) > 0 ? 1 : launchers;
+        boolean isConnected = readers.countCurrent(launchers > 0) >= Math.max(1, launchers);
         if (isConnected) {
             needsCheck = false;
             markPresent();
         }
-        boolean isPresent = isConnected || !agent.timer.isDueElseWake(presentUntilNanos);
+        boolean isPresent = isConnected || !timer.isDueElseWake(presentUntilNanos);
         if (!isPresent && needsCheck) {
             check(RETRY_DELAY.toNanos());
         }
         boolean wasMissing = isMissing;
         isMissing = !isPresent && (launchers > 0 || isUndecided);
         if (isMissing != wasMissing) {
-            agent.log.warn(
+            log.warn(
                     isMissing
                             ? "the application has ended or restarted, so the member can't lead for now"
                             : "the member may lead again");
-            agent.candidacy().lacksApplication(isMissing);
-            agent.publish();
+            member.candidacy().lacksApplication(isMissing);
+            member.publish();
         }
     }
 }

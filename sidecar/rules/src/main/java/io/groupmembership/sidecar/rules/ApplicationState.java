@@ -8,14 +8,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** What the agent knows about its application: whether it works, and how long it has to stop. */
-public final class ApplicationState {
+public final class ApplicationState extends AgentPart {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** What the default policy adds to a margin. More would shorten the outage that a command outlasts. */
     private static final long DEFAULT_SPARE_NANOS = 1_450_000_000;
 
-    private final AgentState agent;
-    private final AgentSettings settings;
+    /** An application that polls asks at least once in each promise. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The time between the stop signal and SIGKILL for a command that runs on every member. */
+    private static final Duration MEMBER_STOP_TIME = Duration.ofSeconds(10);
+
+    private final GracefulShutdown shutdown;
+
     /** The token of the last run that has failed its check. */
     private long failedToken = -1;
 
@@ -39,22 +45,22 @@ public final class ApplicationState {
     private Optional<String> refusal = Optional.empty();
     private boolean passedOver;
     private boolean finished;
+    private long pollsUntilNanos;
 
-    ApplicationState(AgentState agent) {
-        this.agent = agent;
-        settings = agent.settings;
+    ApplicationState(AgentContext context, GracefulShutdown shutdown) {
+        super(context);
+        this.shutdown = shutdown;
+        pollsUntilNanos = timer.now();
         passesCheck = settings.check().isEmpty();
         passesProbes = settings.probes().isEmpty();
-        requestedStopTime = settings.whileLeader()
-                .map(WhileLeaderController.Options::stopTime)
-                .or(settings::perShard);
+        requestedStopTime =
+                settings.whileLeader().map(WhileLeaderOptions::stopTime).or(settings::perShard);
         // a sidecar that exits would only be started again
         refusesShrinking = settings.hasCommand()
                 && settings.whileLeader()
-                        .filter(WhileLeaderController.Options::isStopTimeGiven)
+                        .filter(WhileLeaderOptions::isStopTimeGiven)
                         .isPresent();
-        stopTime = new StopTime(
-                requestedStopTime.isEmpty() ? WhileMemberController.STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
+        stopTime = new StopTime(requestedStopTime.isEmpty() ? MEMBER_STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
     }
 
     // ---- what the membership says
@@ -85,7 +91,8 @@ public final class ApplicationState {
         StopTime before = stopTime;
         StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
         if (settings.stop().sharesCpuLimit()) {
-            fitting = agent.lease().outlasts() ? fitting.withWideMargin(DEFAULT_SPARE_NANOS) : fitting.withWideMargin();
+            fitting =
+                    member.lease().outlasts() ? fitting.withWideMargin(DEFAULT_SPARE_NANOS) : fitting.withWideMargin();
         }
         stopTime = hasSeats ? fitting.withSeats() : fitting;
         if (stopTime.fit() == before.fit()) {
@@ -100,7 +107,7 @@ public final class ApplicationState {
                     + (requested.toSeconds() / 4 + 2) + "s --misses 10");
             return;
         }
-        agent.log.warn(
+        log.warn(
                 switch (stopTime.fit()) {
                     case SAFE -> "the stop time of " + time + " fits the group's policy again";
                     case TIGHT ->
@@ -128,7 +135,7 @@ public final class ApplicationState {
     // ---- the command
 
     public StopTime stopTime() {
-        return agent.lease().clampStopTime(stopTime);
+        return member.lease().clampStopTime(stopTime);
     }
 
     /** How long before the lease's end the command is stopped; 0 if it is not. */
@@ -138,7 +145,7 @@ public final class ApplicationState {
 
     /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
     Duration grace() {
-        return failedToken == agent.candidacy().token()
+        return failedToken == member.candidacy().token()
                         || (settings.role() == Candidacy.Role.LEADS_WHEN_READY && !passes)
                 ? Duration.ZERO
                 : settings.stop().grace();
@@ -157,7 +164,7 @@ public final class ApplicationState {
     /** The command has ended for good, although the member may still lead. */
     void onCommandFinished() {
         finished = true;
-        agent.publish();
+        member.publish();
     }
 
     /**
@@ -166,19 +173,14 @@ public final class ApplicationState {
      * @param delay until it asks for another one
      */
     public void resign(long token, Duration delay) {
-        agent.candidacy().resign(token, agent.timer.after(delay));
-        agent.publish();
+        member.candidacy().resign(token, timer.after(delay));
+        member.publish();
     }
 
     /** The token with which the application leads; 0 if it does not. This makes no promise. */
     long leaderToken() {
-        MemberSnapshot self = agent.snapshot();
+        MemberSnapshot self = member.snapshot();
         return self.leads() && !finished ? self.token() : 0;
-    }
-
-    /** The same, but it lasts while the run's preStop hooks do, so that the application keeps its traffic until then. */
-    long servingToken() {
-        return agent.hooks().areDelayingStop() ? agent.candidacy().token() : leaderToken();
     }
 
     // ---- the check
@@ -218,13 +220,12 @@ public final class ApplicationState {
         boolean isPassing = passesCheck && passesProbes;
 
         // a server closes its port while it shuts down, and still gets the grace time to finish its work
-        isCheckDeferred = settings.role() == Candidacy.Role.LEADS_WHEN_READY
-                && agent.shutdown().hasGraceLeft();
+        isCheckDeferred = settings.role() == Candidacy.Role.LEADS_WHEN_READY && shutdown.hasGraceLeft();
         if (passes != isPassing && !isCheckDeferred) {
             passes = isPassing;
-            agent.print(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + reason);
-            agent.candidacy().checked(isPassing);
-            agent.publish();
+            member.print(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + reason);
+            member.candidacy().checked(isPassing);
+            member.publish();
         }
     }
 
@@ -232,19 +233,29 @@ public final class ApplicationState {
 
     /** Whether the member should get work. */
     public boolean serves() {
-        return isReady() && !agent.shutdown().hasBegun();
+        return isReady() && !shutdown.hasBegun();
     }
 
     private boolean isReady() {
-        return agent.snapshot().state() == MemberState.MEMBER
-                && !agent.isDrained()
-                && agent.candidacy().serves()
+        return member.snapshot().state() == MemberState.MEMBER
+                && !member.isDrained()
+                && member.candidacy().serves()
                 && (settings.whileLeader().isEmpty() || leaderToken() != 0);
     }
 
     /** Whether the member should get the leader's work. */
     public boolean servesAsLeader() {
-        agent.availability().onLeadPolled();
+        onLeadPolled();
         return isReady() && leaderToken() != 0;
+    }
+
+    /** The application has asked whether it leads. */
+    void onLeadPolled() {
+        pollsUntilNanos = timer.after(POLL_TIMEOUT);
+    }
+
+    /** Whether the application has recently asked whether it leads. */
+    boolean pollsForLead() {
+        return pollsUntilNanos - timer.now() > 0;
     }
 }

@@ -19,9 +19,8 @@ import java.util.OptionalInt;
  *       none of them may continue as a member.
  * </ul>
  */
-public sealed class CommandController permits WhileMemberController, WhileLeaderController, PerShardController {
-    /** No request to the local API can name this reader. */
-    static final String READER = "the command";
+public sealed class CommandController extends AgentPart implements CommandStatus
+        permits WhileMemberController, WhileLeaderController, PerShardController {
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -38,7 +37,9 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
         record Exit(int code) implements Instruction {}
     }
 
-    final AgentState agent;
+    final ApplicationState application;
+    private final GracefulShutdown shutdown;
+    private final MemberLifecycle lifecycle;
     final List<CommandRun> runs = new ArrayList<>();
 
     /** The exit code, once the agent is to end. */
@@ -56,38 +57,29 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
     private Optional<CommandResult> result = Optional.empty();
     private OptionalInt exitCode = OptionalInt.empty();
 
-    CommandController(AgentState agent) {
-        this.agent = agent;
-    }
-
-    static CommandController of(AgentState agent) {
-        AgentSettings settings = agent.settings;
-        if (!settings.hasCommand()) {
-            return new CommandController(agent);
-        }
-        if (settings.perShard().isPresent()) {
-            return new PerShardController(agent);
-        }
-        return settings.whileLeader().isPresent()
-                ? new WhileLeaderController(agent, settings.whileLeader().get())
-                : new WhileMemberController(agent);
+    CommandController(
+            AgentContext context, ApplicationState application, GracefulShutdown shutdown, MemberLifecycle lifecycle) {
+        super(context);
+        this.application = application;
+        this.shutdown = shutdown;
+        this.lifecycle = lifecycle;
     }
 
     /** Looks after all runs before each start, so that many starts delay no deadline. */
     public final Optional<Instruction> next() {
-        if (agent.shutdown().releaseSignal()) {
+        if (shutdown.releaseSignal()) {
             handle(Signal.TERM);
-            agent.timer.signalChange();
+            timer.signalChange();
         }
-        Optional<LifecycleAction.End> end = agent.lifecycle().ending();
+        Optional<LifecycleAction.End> end = lifecycle.ending();
         if (end.isPresent() && exitCode.isEmpty()) {
-            agent.log.warn(end.get().message());
+            log.warn(end.get().message());
             abandoned = true;
             exitCode = OptionalInt.of(end.get().exitCode());
             endRequest = exitCode;
         }
         Optional<Instruction> start = isSupervising() ? supervise() : Optional.empty();
-        if (isSupervising() || !agent.lifecycle().pollEnded()) {
+        if (isSupervising() || !lifecycle.pollEnded()) {
             return start;
         }
         runs.forEach(CommandRun::release);
@@ -105,7 +97,7 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
                 runs.remove(run);
                 failed |= end.failure().isPresent();
                 onRunEnded(run, end);
-                agent.timer.signalChange();
+                timer.signalChange();
             });
         }
         return start;
@@ -122,10 +114,10 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
 
     public final void onSignal(Signal signal) {
         mustExitSoon |= signal == Signal.TERM || signal == Signal.INT;
-        if (signal != Signal.TERM || runs.isEmpty() || !agent.shutdown().begin()) {
+        if (signal != Signal.TERM || runs.isEmpty() || !shutdown.begin()) {
             handle(signal);
         }
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
     void handle(Signal signal) {
@@ -138,22 +130,27 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
         return endRequest.isPresent();
     }
 
-    /** Whether the agent stays until a node has heard that its command is over. */
-    final boolean waitsForNodes() {
-        return agent.settings.hasCommand() && exitCode.isPresent() && !failed && !mustExitSoon;
+    boolean hasRuns() {
+        return !runs.isEmpty();
     }
 
-    /** Whether no process of the application is left. Without a command, that is never known. */
-    boolean haveEnded() {
-        return agent.settings.hasCommand() && !failed && runs.stream().allMatch(CommandRun::hasEnded);
+    @Override
+    public final boolean waitsForNodes() {
+        return settings.hasCommand() && exitCode.isPresent() && !failed && !mustExitSoon;
     }
 
-    /** Whether nothing is left of the runs that depend on the lease. */
-    final boolean haveStopped() {
-        return !failed && (runs.isEmpty() || !agent.settings.hasDeadlines());
+    @Override
+    public boolean haveEnded() {
+        return settings.hasCommand() && !failed && runs.stream().allMatch(CommandRun::hasEnded);
     }
 
-    Optional<CommandResult> result() {
+    @Override
+    public final boolean haveStopped() {
+        return !failed && (runs.isEmpty() || !settings.hasDeadlines());
+    }
+
+    @Override
+    public Optional<CommandResult> result() {
         return result;
     }
 
@@ -161,9 +158,13 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
 
     /** Whether a command may start with the present lease, with time to stop it again. */
     final boolean hasTimeToRun() {
-        return agent.leaseEnd()
-                .filter(endNanos -> agent.application().stopTime().terminateAt(endNanos) - agent.timer.now() > 0)
+        return member.leaseEnd()
+                .filter(endNanos -> application.stopTime().terminateAt(endNanos) - timer.now() > 0)
                 .isPresent();
+    }
+
+    final CommandRun newRun(String name, long incarnation, long promiseEndsNanos) {
+        return new CommandRun(context, application, this, name, incarnation, promiseEndsNanos);
     }
 
     final Optional<Instruction> start(CommandRun run, Map<String, String> variables) {
@@ -177,30 +178,30 @@ public sealed class CommandController permits WhileMemberController, WhileLeader
     void onStartFailed(CommandRun run, Optional<String> failure) {
         runs.remove(run);
         failure.ifPresent(reason -> {
-            agent.log.warn("can't start the command: " + reason);
+            log.warn("can't start the command: " + reason);
             endRequest = OptionalInt.of(ExitCode.CANNOT_START);
         });
     }
 
     /** For runs that depend on the lease. After a removal, the next runs may have started elsewhere. */
     final void enforceLease() {
-        runs.stream().filter(run -> agent.hasLost(run.incarnation)).forEach(CommandRun::kill);
+        runs.stream().filter(run -> member.hasLost(run.incarnation)).forEach(CommandRun::kill);
         if (runs.stream().anyMatch(CommandRun::isOverdue)) {
-            agent.log.warn("stopping the command, because no heartbeat has renewed the lease in time");
+            log.warn("stopping the command, because no heartbeat has renewed the lease in time");
         }
     }
 
     /** The nodes are told when the member leaves. */
     final void recordResult(CommandRun run, int code) {
         result = Optional.of(
-                new CommandResult(code, agent.timer.since(run.startedNanos).toMillis()));
+                new CommandResult(code, timer.since(run.startedNanos).toMillis()));
     }
 
     /** The member leaves, and the agent exits. */
     final void finish(int code) {
         if (exitCode.isEmpty()) {
             exitCode = OptionalInt.of(code);
-            agent.lifecycle().stop(LEAVE_TIMEOUT);
+            lifecycle.stop(LEAVE_TIMEOUT);
         }
     }
 }

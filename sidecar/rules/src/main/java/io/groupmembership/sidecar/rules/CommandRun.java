@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the command. It keeps its launcher's deadlines up to date, as {@link CommandDeadline} decides. */
-public final class CommandRun {
+public final class CommandRun extends AgentPart {
     /** The exit code of a process that SIGKILL has ended. */
     public static final int KILLED = 137;
 
@@ -73,7 +73,8 @@ public final class CommandRun {
     final long incarnation;
     final long startedNanos;
 
-    private final AgentState agent;
+    private final ApplicationState application;
+    private final CommandController commands;
     private final String name;
     private final CommandDeadline deadline;
     private final Set<Signal> pending = new LinkedHashSet<>();
@@ -88,12 +89,20 @@ public final class CommandRun {
     private boolean exitedByItself;
 
     /** @param name what follows the member's name in the lines about this run; empty for no such lines */
-    CommandRun(AgentState agent, String name, long incarnation, long promiseEndsNanos) {
-        this.agent = agent;
+    CommandRun(
+            AgentContext context,
+            ApplicationState application,
+            CommandController commands,
+            String name,
+            long incarnation,
+            long promiseEndsNanos) {
+        super(context);
+        this.application = application;
+        this.commands = commands;
         this.name = name;
         this.incarnation = incarnation;
-        startedNanos = agent.timer.now();
-        deadline = agent.factory.deadline(promiseEndsNanos, agent.application().stopTime());
+        startedNanos = timer.now();
+        deadline = factory.deadline(promiseEndsNanos, application.stopTime());
         sentDeadlines = deadlines();
     }
 
@@ -106,21 +115,21 @@ public final class CommandRun {
 
     /** @param failure empty if its deadline had passed */
     public void onStartFailed(Optional<String> failure) {
-        agent.commands().onStartFailed(this, failure);
+        commands.onStartFailed(this, failure);
     }
 
     public void onStatus(Status latest) {
         status = latest;
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
     public void warn(String text) {
-        agent.log.warn(name.isEmpty() ? text : name + ": " + text);
+        log.warn(name.isEmpty() ? text : name + ": " + text);
     }
 
     private void print(String word, String more) {
         if (!name.isEmpty()) {
-            agent.print(word, " " + name + more);
+            member.print(word, " " + name + more);
         }
     }
 
@@ -128,7 +137,7 @@ public final class CommandRun {
 
     /** The run may go on, or go on stopping, under this promise. */
     void extend(long promiseEndsNanos) {
-        deadline.extend(promiseEndsNanos, agent.application().stopTime(), agent.timer.now());
+        deadline.extend(promiseEndsNanos, application.stopTime(), timer.now());
     }
 
     /** @param grace counts if it is longer than the stop time */
@@ -136,7 +145,7 @@ public final class CommandRun {
         if (!stopped) {
             exitedByItself = status.exitCode.isPresent() && !status.interrupted;
             stopped = true;
-            deadline.stop(agent.timer.now(), grace.toNanos());
+            deadline.stop(timer.now(), grace.toNanos());
         }
     }
 
@@ -159,8 +168,8 @@ public final class CommandRun {
     }
 
     Deadlines deadlines() {
-        StopTime time = agent.application().stopTime();
-        long reserveNanos = agent.settings.stop().reserveNanos(time);
+        StopTime time = application.stopTime();
+        long reserveNanos = settings.stop().reserveNanos(time);
         return new Deadlines(
                 stopped ? 0 : deadline.terminateAtNanos(),
                 killed ? 0 : deadline.killAtNanos() - reserveNanos,
@@ -180,25 +189,25 @@ public final class CommandRun {
             launcher.setDeadlines(deadlines.terminateAtNanos, deadlines.killAtNanos);
         }
         if (!stopped) {
-            agent.timer.wakeIn(deadline.terminateAtNanos() - agent.timer.now());
+            timer.wakeIn(deadline.terminateAtNanos() - timer.now());
             return Optional.empty();
         }
         Optional<End> end = status.end.or(this::endIfLauncherIsSilent);
         String risk = name.isEmpty()
                 ? ""
                 : ". The next member starts the command when the lease has expired, so two copies may run then";
-        end.ifPresent(over ->
-                over.failure.ifPresentOrElse(failure -> agent.log.warn(failure + risk), () -> print("stopped", "")));
+        end.ifPresent(
+                over -> over.failure.ifPresentOrElse(failure -> log.warn(failure + risk), () -> print("stopped", "")));
         return end;
     }
 
     private Optional<End> endIfLauncherIsSilent() {
         Duration timeout =
-                agent.settings.stop().command().isPresent() ? KILL_TIMEOUT.plus(STOP_COMMAND_TIMEOUT) : KILL_TIMEOUT;
-        if (lastChanceNanos.isEmpty() && agent.timer.isDueElseWake(deadline.killAtNanos() + timeout.toNanos())) {
-            lastChanceNanos = OptionalLong.of(agent.timer.after(LAST_CHANCE));
+                settings.stop().command().isPresent() ? KILL_TIMEOUT.plus(STOP_COMMAND_TIMEOUT) : KILL_TIMEOUT;
+        if (lastChanceNanos.isEmpty() && timer.isDueElseWake(deadline.killAtNanos() + timeout.toNanos())) {
+            lastChanceNanos = OptionalLong.of(timer.after(LAST_CHANCE));
         }
-        return lastChanceNanos.isPresent() && agent.timer.isDueElseWake(lastChanceNanos.getAsLong())
+        return lastChanceNanos.isPresent() && timer.isDueElseWake(lastChanceNanos.getAsLong())
                 ? Optional.of(new End(KILLED, Optional.of("the command's launcher does not answer")))
                 : Optional.empty();
     }
@@ -207,7 +216,7 @@ public final class CommandRun {
 
     /** Whether the lease was not renewed in time, and nobody has called {@link #stop} for it. */
     boolean isOverdue() {
-        return !stopped && deadline.isStopping(agent.timer.now());
+        return !stopped && deadline.isStopping(timer.now());
     }
 
     /** Whether it can't go on: the first process has exited, or a stop has begun. */

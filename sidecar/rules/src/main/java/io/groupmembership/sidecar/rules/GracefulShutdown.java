@@ -15,17 +15,16 @@ import java.util.OptionalLong;
  *   <li>The member gives up the lead as soon as no promise is left.
  * </ol>
  */
-public class GracefulShutdown {
+public class GracefulShutdown extends AgentPart {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration QUICK_EXIT = Duration.ofMillis(500);
 
-    private final AgentState agent;
     private OptionalLong reportAtNanos = OptionalLong.empty();
     private boolean holdsSignal;
     private boolean isPodTerminating;
 
-    public GracefulShutdown(AgentState agent) {
-        this.agent = agent;
+    public GracefulShutdown(AgentContext context) {
+        super(context);
     }
 
     /** The agent has got SIGTERM while a command runs. Returns whether the signal must wait for {@link #releaseSignal}. */
@@ -33,50 +32,47 @@ public class GracefulShutdown {
         if (reportAtNanos.isPresent()) {
             return false;
         }
-        holdsSignal = agent.settings.hasAddress();
-        reportAtNanos = OptionalLong.of(agent.timer.after(holdsSignal ? Duration.ZERO : QUICK_EXIT));
-        agent.timer.signalChange();
+        holdsSignal = settings.hasAddress();
+        reportAtNanos = OptionalLong.of(timer.after(holdsSignal ? Duration.ZERO : QUICK_EXIT));
+        timer.signalChange();
         return holdsSignal;
     }
 
     /** Returns true once, when it is time to handle the signal. */
     final boolean releaseSignal() {
         boolean isDue = holdsSignal
-                && (!agent.candidacy().isListedAsReady()
-                        || agent.timer.isDueElseWake(reportAtNanos.orElseThrow() + REPORT_TIMEOUT.toNanos()));
+                && (!member.candidacy().isListedAsReady()
+                        || timer.isDueElseWake(reportAtNanos.orElseThrow() + REPORT_TIMEOUT.toNanos()));
         holdsSignal &= !isDue;
         return isDue;
     }
 
     /** A command that runs only on the leader serves until it ends, because no other pod could take its traffic. */
     final void onPodTerminating() {
-        isPodTerminating = agent.settings.whileLeader().isEmpty();
+        isPodTerminating = settings.whileLeader().isEmpty();
     }
 
     final boolean hasGraceLeft() {
         return reportAtNanos.isPresent()
-                && !agent.timer.isDueElseWake(reportAtNanos.getAsLong()
-                        + agent.settings.stop().grace().toNanos());
+                && !timer.isDueElseWake(
+                        reportAtNanos.getAsLong() + settings.stop().grace().toNanos());
     }
 
     final boolean hasBegun() {
         return isPodTerminating || reportAtNanos.isPresent();
     }
 
-    /** Part of {@link AgentState#advanceTo}. */
-    final void onTick() {
-        agent.application().applyDeferredCheck();
-        Candidacy candidacy = agent.candidacy();
-        boolean reports = reportAtNanos.isPresent()
-                && !agent.commands().runs.isEmpty()
-                && agent.timer.isDueElseWake(reportAtNanos.getAsLong());
+    /** Part of each tick. */
+    final void onTick(boolean commandRuns) {
+        Candidacy candidacy = member.candidacy();
+        boolean reports = reportAtNanos.isPresent() && commandRuns && timer.isDueElseWake(reportAtNanos.getAsLong());
         if (reports && candidacy.refuseTraffic()) {
-            agent.timer.signalChange();
+            timer.signalChange();
         }
         if (reports || isPodTerminating) {
-            agent.timer.wakeIn(candidacy.promisedNanos(agent.timer.now()));
-            if (candidacy.retireIfUnused(agent.timer.now())) {
-                agent.publish();
+            timer.wakeIn(candidacy.promisedNanos(timer.now()));
+            if (candidacy.retireIfUnused(timer.now())) {
+                member.publish();
             }
         }
     }

@@ -7,8 +7,9 @@ import java.util.Optional;
  * Decides when to check the application, and what follows from its {@link HealthTracker}. An application that runs only on the
  * leader is checked only then, and its failure ends the member's lead.
  */
-public final class HealthCheckScheduler {
-    private final AgentState agent;
+public final class HealthCheckScheduler extends AgentPart {
+    private final ApplicationState application;
+    private final PreStopHooks hooks;
     private final Optional<HealthTracker> health;
     private final RequestSlot slot;
 
@@ -18,10 +19,12 @@ public final class HealthCheckScheduler {
     private HealthTracker.State lastState = HealthTracker.State.STARTING;
     private long begunNanos;
 
-    HealthCheckScheduler(AgentState agent) {
-        this.agent = agent;
-        health = agent.settings.check().map(HealthTracker::new);
-        slot = new RequestSlot(agent.timer);
+    HealthCheckScheduler(AgentContext context, ApplicationState application, PreStopHooks hooks) {
+        super(context);
+        this.application = application;
+        this.hooks = hooks;
+        health = settings.check().map(HealthTracker::new);
+        slot = new RequestSlot(timer);
     }
 
     /** Whether to check now. Report the result to {@link #onResult}. */
@@ -31,44 +34,43 @@ public final class HealthCheckScheduler {
         }
         if (currentRun() != run) {
             run = currentRun();
-            agent.application().onCheckFailed("it does not lead");
+            application.onCheckFailed("it does not lead");
             lastState = HealthTracker.State.STARTING;
-            health.get().onStart(agent.timer.now());
+            health.get().onStart(timer.now());
             slot.cancel();
         }
-        begunNanos = agent.timer.now();
+        begunNanos = timer.now();
         return run != 0 && slot.isFree() && slot.acquire(health).isPresent();
     }
 
     private long currentRun() {
-        return agent.settings.whileLeader().isPresent() ? agent.application().servingToken() : 1;
+        return settings.whileLeader().isPresent() ? hooks.servingToken() : 1;
     }
 
     public void onResult(Optional<String> failure) {
-        boolean _ = slot.release();
+        slot.release();
         if (currentRun() != run) {
             return;
         }
         HealthTracker tracker = health.orElseThrow();
-        long nowNanos = agent.timer.now();
+        long nowNanos = timer.now();
         HealthTracker.State state = failure.isEmpty() ? tracker.onPass(nowNanos) : tracker.onFailure(nowNanos);
         if (state == HealthTracker.State.WORKING) {
-            agent.application().onCheckPassed();
+            application.onCheckPassed();
         } else if (state == HealthTracker.State.FAILED && lastState != state) {
             fail(failure.orElseThrow(), tracker.backoff());
         }
         lastState = state;
-        slot.delayNext(tracker.interval(nowNanos).minus(agent.timer.since(begunNanos)));
+        slot.delayNext(tracker.interval(nowNanos).minus(timer.since(begunNanos)));
     }
 
     private void fail(String reason, Duration delay) {
-        agent.application().onCheckFailed(reason);
-        if (agent.settings.whileLeader().isPresent()) {
-            agent.log.warn(
-                    "giving up the lead for at least " + delay.toSeconds() + " s, because the check fails: " + reason);
-            agent.application().giveUp(run, delay);
+        application.onCheckFailed(reason);
+        if (settings.whileLeader().isPresent()) {
+            log.warn("giving up the lead for at least " + delay.toSeconds() + " s, because the check fails: " + reason);
+            application.giveUp(run, delay);
         } else if (lastState == HealthTracker.State.STARTING) {
-            agent.log.warn("the member is not ready, because the check fails: " + reason);
+            log.warn("the member is not ready, because the check fails: " + reason);
         }
     }
 }

@@ -26,18 +26,7 @@ public final class HealthTracker {
         FAILED
     }
 
-    /** The part of a check's options that matters here. */
-    public interface Timing {
-        Duration interval();
-
-        /** How many in a row make the member not ready. */
-        int failures();
-
-        /** How long the application may take until it first passes. */
-        Duration start();
-    }
-
-    private final Timing options;
+    private final HealthCheckTiming options;
     private State state = State.STARTING;
     /** Since when it has this state; for one that has failed, since when it passes. */
     private long sinceNanos;
@@ -45,7 +34,7 @@ public final class HealthTracker {
     private int failures;
     private Duration backoff = Duration.ZERO;
 
-    HealthTracker(Timing options) {
+    HealthTracker(HealthCheckTiming options) {
         this.options = options;
     }
 

@@ -7,12 +7,12 @@ import java.util.Map;
  * Gives each named job to one reader of a leading member at a time. The reader keeps the job for as long as it has a
  * promise, even without a connection, because its process may still be working.
  */
-public class JobLocks {
-    private final AgentState agent;
+public class JobLocks extends AgentPart {
+
     private final Map<String, String> jobsByReader = new HashMap<>();
 
-    public JobLocks(AgentState agent) {
-        this.agent = agent;
+    public JobLocks(AgentContext context) {
+        super(context);
     }
 
     /** Promises the lead to the reader, unless another one has the job. Returns whether it may run the job. */
@@ -24,14 +24,14 @@ public class JobLocks {
         if (!job.equals(jobsByReader.get(reader))) {
             return false;
         }
-        agent.candidacy().promise(reader, untilNanos, agent.timer.now());
+        member.candidacy().promise(reader, untilNanos, timer.now());
         // if there are too many readers, the promise is not recorded under this name
-        return agent.candidacy().promisedNanos(reader, agent.timer.now()) > 0;
+        return member.candidacy().promisedNanos(reader, timer.now()) > 0;
     }
 
     protected boolean mayStillWork(String reader) {
-        long leftNanos = agent.candidacy().promisedNanos(reader, agent.timer.now());
-        agent.timer.wakeIn(leftNanos);
+        long leftNanos = member.candidacy().promisedNanos(reader, timer.now());
+        timer.wakeIn(leftNanos);
         return leftNanos > 0;
     }
 }

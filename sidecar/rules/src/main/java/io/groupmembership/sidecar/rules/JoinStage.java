@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The methods that take a result return whether to try another node.
  */
-public final class JoinStage implements MemberLifecycle.Stage {
+public final class JoinStage extends AgentPart implements MemberLifecycle.Stage {
 
     /** Between joins while a container runs, and the kubelet has not reported that yet. */
     private static final Duration CONTAINER_START_DELAY = Duration.ofMillis(200);
@@ -66,7 +66,9 @@ public final class JoinStage implements MemberLifecycle.Stage {
         UNCERTAIN
     }
 
-    private final AgentState agent;
+    private final MemberLifecycle lifecycle;
+    private final ReaderRegistry readers;
+    private final LeaseRelease leaseRelease;
     private final @Nullable UUID instance;
     private final boolean repeats;
     private final Backoff backoff;
@@ -84,21 +86,30 @@ public final class JoinStage implements MemberLifecycle.Stage {
     private int failures;
 
     /** @param announced null unless a node may know the instance */
-    JoinStage(AgentState agent, @Nullable UUID instance, @Nullable AnnouncedAddresses announced) {
-        this.agent = agent;
+    JoinStage(
+            AgentContext context,
+            MemberLifecycle lifecycle,
+            ReaderRegistry readers,
+            LeaseRelease leaseRelease,
+            @Nullable UUID instance,
+            @Nullable AnnouncedAddresses announced) {
+        super(context);
+        this.lifecycle = lifecycle;
+        this.readers = readers;
+        this.leaseRelease = leaseRelease;
         this.instance = instance;
         this.addresses = announced;
         this.announced = announced != null;
         repeats = announced != null;
-        backoff = Backoff.forRequests(agent.factory.random());
-        begunNanos = agent.timer.now();
+        backoff = Backoff.forRequests(factory.random());
+        begunNanos = timer.now();
         requestedNanos = begunNanos;
-        key = agent.factory.randomUuid().toString();
+        key = factory.randomUuid().toString();
     }
 
     /** Another join of the same instance. */
     JoinStage forSameInstance() {
-        return new JoinStage(agent, instance, announced ? addresses : null);
+        return new JoinStage(context, lifecycle, readers, leaseRelease, instance, announced ? addresses : null);
     }
 
     boolean wasSent() {
@@ -112,13 +123,13 @@ public final class JoinStage implements MemberLifecycle.Stage {
         }
         // a launcher that starts while the join is under way could not have its incarnation, and would wait for a whole
         // lease
-        if (!repeats && known == Known.NOTHING && !agent.readers().hasAllLaunchers()) {
+        if (!repeats && known == Known.NOTHING && !readers.hasAllLaunchers()) {
             return Optional.empty();
         }
         chosen = false;
         // a later time lets more runs of a pod's application use the incarnation
-        if (agent.settings.isPod() && (known == Known.NOTHING || known == Known.REFUSED)) {
-            requestedNanos = agent.timer.now();
+        if (settings.isPod() && (known == Known.NOTHING || known == Known.REFUSED)) {
+            requestedNanos = timer.now();
             renewKey();
         }
         return Optional.of(new LifecycleAction.Join(this, request()));
@@ -126,17 +137,23 @@ public final class JoinStage implements MemberLifecycle.Stage {
 
     Request request() {
         return new Request(
-                instance, Objects.requireNonNull(addresses), replaces, key, requestedNanos, repeats, agent.isDrained());
+                instance,
+                Objects.requireNonNull(addresses),
+                replaces,
+                key,
+                requestedNanos,
+                repeats,
+                member.isDrained());
     }
 
     private void renewKey() {
-        key = agent.factory.randomUuid().toString();
+        key = factory.randomUuid().toString();
     }
 
     /** Ends the errand. Returns whether its result counts. */
     private boolean completeAction() {
-        boolean _ = agent.lifecycle().slot().release();
-        return agent.lifecycle().isIn(this);
+        lifecycle.slot().release();
+        return lifecycle.isIn(this);
     }
 
     // ---- the address
@@ -153,9 +170,9 @@ public final class JoinStage implements MemberLifecycle.Stage {
     public void onNoAddress(String reason, boolean isFinal) {
         boolean counts = completeAction();
         if (counts && isFinal) {
-            agent.lifecycle().end(ExitCode.REFUSED, reason);
+            lifecycle.end(ExitCode.REFUSED, reason);
         } else if (counts) {
-            agent.log.warnThrottled("can't choose an address for heartbeats yet, retrying: " + reason
+            log.warnThrottled("can't choose an address for heartbeats yet, retrying: " + reason
                     + ". To name one, use --heartbeat-address");
             retry(backoff.next(), reason);
         }
@@ -167,7 +184,7 @@ public final class JoinStage implements MemberLifecycle.Stage {
     public void onAccepted(JoinResponse membership, boolean created) {
         if (completeAction()) {
             learn(Known.UNCERTAIN);
-            agent.lifecycle().adopt(membership, Objects.requireNonNull(addresses), created, requestedNanos);
+            lifecycle.adopt(membership, Objects.requireNonNull(addresses), created, requestedNanos);
         }
     }
 
@@ -188,7 +205,7 @@ public final class JoinStage implements MemberLifecycle.Stage {
             return false;
         }
         JoinDecision decision =
-                JoinDecision.of(status, retryAfter, problem, agent.snapshot().incarnation());
+                JoinDecision.of(status, retryAfter, problem, member.snapshot().incarnation());
         if (status == FULL) {
             // the nodes remember the refusal under this key
             renewKey();
@@ -201,27 +218,25 @@ public final class JoinStage implements MemberLifecycle.Stage {
             return false;
         }
         switch (decision) {
-            case JoinDecision.Refused refused -> agent.lifecycle().end(ExitCode.REFUSED, refused.message());
+            case JoinDecision.Refused refused -> lifecycle.end(ExitCode.REFUSED, refused.message());
             case JoinDecision.UseNewInstance _
             when instance == null ->
-                agent.lifecycle()
-                        .end(ExitCode.REFUSED, "another instance is the member " + agent.settings.memberName());
+                lifecycle.end(ExitCode.REFUSED, "another instance is the member " + settings.memberName());
             case JoinDecision.UseNewInstance _ ->
-                agent.lifecycle().onRemoved(agent.snapshot().view(), PresenceDecision.MISSING);
-            case JoinDecision.GiveWay successor -> agent.lifecycle().onReplacedBy(successor.incarnation());
+                lifecycle.onRemoved(member.snapshot().view(), PresenceDecision.MISSING);
+            case JoinDecision.GiveWay successor -> lifecycle.onReplacedBy(successor.incarnation());
             case JoinDecision.Replace predecessor -> onNameTaken(predecessor.incarnation());
             case JoinDecision.Await later -> {
-                agent.leaseRelease().onJoinWaiting();
-                agent.log.warnThrottled("waiting until the lease of another process with this name has run out");
+                leaseRelease.onJoinWaiting();
+                log.warnThrottled("waiting until the lease of another process with this name has run out");
                 retry(later.time().plus(backoff.next()), "another instance is the member");
             }
             case JoinDecision.AwaitApplication later -> {
-                agent.leaseRelease().onJoinWaiting();
-                agent.log.warnThrottled("waiting to join: " + later.reason());
+                leaseRelease.onJoinWaiting();
+                log.warnThrottled("waiting to join: " + later.reason());
                 // the node has chosen this wait, so it must not grow, but agents must not retry all at once
-                Duration jittered =
-                        later.time().plusMillis(agent.factory.random().nextLong(MAX_JITTER_MILLIS));
-                retry(agent.readers().hasNewLauncher() ? CONTAINER_START_DELAY : jittered, later.reason());
+                Duration jittered = later.time().plusMillis(factory.random().nextLong(MAX_JITTER_MILLIS));
+                retry(readers.hasNewLauncher() ? CONTAINER_START_DELAY : jittered, later.reason());
             }
             case JoinDecision.TryAnotherNode other -> {
                 return tryAnotherNode(node + ": " + other.reason(), other.time());
@@ -236,17 +251,17 @@ public final class JoinStage implements MemberLifecycle.Stage {
     }
 
     private boolean tryAnotherNode(String reason, Duration atLeast) {
-        if (agent.lifecycle().isStopping()) {
+        if (lifecycle.isStopping()) {
             // the join must be withdrawn at the same node, which has not decided yet
             return false;
         }
-        boolean allFailed = ++failures >= agent.settings.nodeCount();
+        boolean allFailed = ++failures >= settings.nodeCount();
         if (allFailed) {
-            agent.log.warnThrottled("no node has accepted the join yet, retrying: " + reason);
+            log.warnThrottled("no node has accepted the join yet, retrying: " + reason);
         }
-        if (allFailed && agent.lifecycle().watch().isPresent()) {
+        if (allFailed && lifecycle.watch().isPresent()) {
             // the reason for the doubt comes up again if it lasts
-            agent.lifecycle().startWatching();
+            lifecycle.startWatching();
         } else {
             retry(atLeast.plus(backoff.next()), reason);
         }
@@ -254,10 +269,9 @@ public final class JoinStage implements MemberLifecycle.Stage {
     }
 
     private void onNameTaken(long predecessor) {
-        String name = agent.settings.memberId() + " of " + agent.settings.group();
-        if (agent.settings.skips()) {
-            agent.lifecycle()
-                    .end(ExitCode.SKIPPED, "skipping the command, because another process is the member " + name);
+        String name = settings.memberId() + " of " + settings.group();
+        if (settings.skips()) {
+            lifecycle.end(ExitCode.SKIPPED, "skipping the command, because another process is the member " + name);
             return;
         }
         renewKey();
@@ -265,24 +279,24 @@ public final class JoinStage implements MemberLifecycle.Stage {
     }
 
     private Duration prepareReplacement(String name, long predecessor) {
-        Optional<Duration> notice = agent.settings.replacesAfter();
+        Optional<Duration> notice = settings.replacesAfter();
         if (notice.isEmpty()) {
-            agent.log.warnThrottled("waiting: another process is the member " + name + ". " + OWN_ID_HINT);
+            log.warnThrottled("waiting: another process is the member " + name + ". " + OWN_ID_HINT);
             return backoff.next();
         }
         if (noticeEndsNanos.isEmpty() && notice.get().isPositive()) {
-            noticeEndsNanos = OptionalLong.of(agent.timer.after(notice.get()));
-            agent.log.warn(name + " is already a member, with incarnation " + predecessor
+            noticeEndsNanos = OptionalLong.of(timer.after(notice.get()));
+            log.warn(name + " is already a member, with incarnation " + predecessor
                     + ". If it does not end, this process replaces it in "
                     + notice.get().toSeconds() + " s. " + OWN_ID_HINT);
         }
-        if (noticeEndsNanos.isPresent() && !agent.timer.isDueElseWake(noticeEndsNanos.getAsLong())) {
+        if (noticeEndsNanos.isPresent() && !timer.isDueElseWake(noticeEndsNanos.getAsLong())) {
             return NAME_POLL_INTERVAL;
         }
         Long before = replaces;
         replaces = predecessor;
         if (replaces.equals(before)) {
-            agent.log.warnThrottled("waiting until incarnation " + predecessor
+            log.warnThrottled("waiting until incarnation " + predecessor
                     + ", another pod with this name, has left or missed its heartbeats");
         }
         // replace the first one at once; the living incarnation may change several times, so then wait
@@ -290,13 +304,12 @@ public final class JoinStage implements MemberLifecycle.Stage {
     }
 
     private void retry(Duration delay, String reason) {
-        if (instance == null && agent.timer.since(begunNanos).plus(delay).compareTo(TIMEOUT_WITHOUT_AGENT) > 0) {
-            agent.lifecycle()
-                    .end(
-                            ExitCode.REFUSED,
-                            "no node accepted the join within " + TIMEOUT_WITHOUT_AGENT.toSeconds() + " s: " + reason);
+        if (instance == null && timer.since(begunNanos).plus(delay).compareTo(TIMEOUT_WITHOUT_AGENT) > 0) {
+            lifecycle.end(
+                    ExitCode.REFUSED,
+                    "no node accepted the join within " + TIMEOUT_WITHOUT_AGENT.toSeconds() + " s: " + reason);
         } else {
-            agent.lifecycle().slot().delayNext(delay);
+            lifecycle.slot().delayNext(delay);
         }
     }
 }

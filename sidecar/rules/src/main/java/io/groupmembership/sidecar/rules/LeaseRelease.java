@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.rules;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * Ends a membership before the lease that the nodes have granted, once nothing relies on it any more.
@@ -26,7 +27,10 @@ public class LeaseRelease {
      */
     public record PromiseRecord(UUID instance, long incarnation, long untilNanos, long grantedUntilNanos) {}
 
-    private final AgentState agent;
+    private final AgentSettings settings;
+    private final WakeupTimer timer;
+    private final AgentLog log;
+    private final LocalMember member;
     private final RequestSlot slot;
     private final Backoff backoff;
 
@@ -39,11 +43,15 @@ public class LeaseRelease {
     private Optional<PromiseRecord> pending = Optional.empty();
     private Optional<PromiseRecord> sent = Optional.empty();
 
-    protected LeaseRelease(AgentState agent) {
-        this.agent = agent;
-        slot = new RequestSlot(agent.timer);
-        backoff = Backoff.forLeaving(agent.factory.random());
-        isRecording = agent.settings.hasSupervisor();
+    public LeaseRelease(
+            AgentSettings settings, WakeupTimer timer, AgentLog log, RandomGenerator random, LocalMember member) {
+        this.settings = settings;
+        this.timer = timer;
+        this.log = log;
+        this.member = member;
+        slot = new RequestSlot(timer);
+        backoff = Backoff.forLeaving(random);
+        isRecording = settings.hasSupervisor();
     }
 
     /**
@@ -60,21 +68,34 @@ public class LeaseRelease {
     void onAdmitted() {
         ofPredecessor = Optional.empty();
         pending = Optional.empty();
-        set(new PromiseRecord(
-                agent.snapshot().instance(), agent.snapshot().incarnation(), agent.timer.now(), agent.timer.now()));
+        set(new PromiseRecord(member.snapshot().instance(), member.snapshot().incarnation(), timer.now(), timer.now()));
     }
 
-    protected void onLeaseGranted(long untilNanos) {
+    public void onLeaseGranted(long untilNanos) {
         own.ifPresent(last -> set(new PromiseRecord(last.instance, last.incarnation, last.untilNanos, untilNanos)));
     }
 
     long grantedUntilNanos() {
-        return own.map(PromiseRecord::grantedUntilNanos).orElse(agent.timer.now());
+        return own.map(PromiseRecord::grantedUntilNanos).orElse(timer.now());
     }
 
-    void onGroupOutlasts() {
+    /** Applies what the nodes list for the member. A revocation schedules the release. */
+    void onListed(boolean outlasts, boolean revoked) {
+        ApplicationLease lease = member.lease();
+        boolean wasRevoked = lease.isRevoked();
+        lease.onListed(outlasts && settings.isLeased(), revoked);
+        if (lease.outlasts()) {
+            onGroupOutlasts();
+        }
+        if (lease.isRevoked() && !wasRevoked) {
+            log.warn("the nodes have revoked the membership, so its lease is no longer renewed");
+            schedule(afterLease());
+        }
+    }
+
+    private void onGroupOutlasts() {
         hasOutlasted = true;
-        if (!isRecording && agent.settings.isSidecar()) {
+        if (!isRecording && settings.isSidecar()) {
             isRecording = true;
             own.ifPresent(store);
         }
@@ -82,7 +103,7 @@ public class LeaseRelease {
 
     /** Call this before a reader learns of the present lease. Even one without a name may outlive the command. */
     void recordPromise() {
-        if (agent.leaseEnd().isPresent()) {
+        if (member.leaseEnd().isPresent()) {
             set(afterLease());
         }
     }
@@ -96,7 +117,7 @@ public class LeaseRelease {
 
     /** When nothing can rely on the lease as it is now. */
     protected PromiseRecord afterLease() {
-        MemberSnapshot self = agent.snapshot();
+        MemberSnapshot self = member.snapshot();
         Long endsNanos = self.leaseEndsNanos();
         return new PromiseRecord(
                 self.instance(),
@@ -107,9 +128,14 @@ public class LeaseRelease {
 
     // ---- the goodbye
 
+    /** The release that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
+    Optional<PromiseRecord> earlyRelease(long stopAheadNanos) {
+        return member.lease().isShort(timer.now(), stopAheadNanos) ? Optional.of(afterLease()) : Optional.empty();
+    }
+
     void schedule(PromiseRecord promise) {
         pending = Optional.of(promise);
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
     /** The nodes know this agent's join by now, so one view can replace the predecessor. */
@@ -125,7 +151,7 @@ public class LeaseRelease {
 
     /** Whether the supervisor must stay when the agent exits, because the others would wait for a long lease. */
     public boolean isLeftToSupervisor() {
-        return isUndelivered && hasOutlasted && grantedUntilNanos() - agent.timer.now() > 0;
+        return isUndelivered && hasOutlasted && grantedUntilNanos() - timer.now() > 0;
     }
 
     boolean isPending() {
@@ -133,28 +159,25 @@ public class LeaseRelease {
     }
 
     /** The membership to say goodbye for now. Report the result to {@link #onResponse}. */
-    public Optional<PromiseRecord> next() {
-        if (pending.isEmpty()
-                || !agent.timer.isDueElseWake(pending.get().untilNanos)
-                || !agent.commands().haveStopped()
-                || !slot.isFree()) {
+    public Optional<PromiseRecord> next(boolean commandsStopped) {
+        if (pending.isEmpty() || !timer.isDueElseWake(pending.get().untilNanos) || !commandsStopped || !slot.isFree()) {
             return Optional.empty();
         }
         sent = pending;
-        agent.lifecycle().stopAnswering();
         return slot.acquire(sent);
     }
 
     /** @param failure empty if a node has taken it */
-    public void onResponse(Optional<String> failure) {
-        boolean _ = slot.release();
+    public boolean onResponse(Optional<String> failure) {
+        slot.release();
         if (failure.isPresent()) {
-            agent.log.warnThrottled(failure.get());
+            log.warnThrottled(failure.get());
             slot.delayNext(backoff.next());
         } else if (pending.equals(sent)) {
             pending = Optional.empty();
             backoff.reset();
-            agent.lifecycle().onLeaseReleased();
+            return true;
         }
+        return false;
     }
 }

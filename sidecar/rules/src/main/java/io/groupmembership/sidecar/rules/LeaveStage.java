@@ -14,7 +14,7 @@ import java.util.Optional;
  * outlasts outages, the agent waits for the much shorter promise instead, and then says a {@linkplain LeaseRelease late
  * goodbye}.
  */
-public final class LeaveStage implements MemberLifecycle.Stage {
+public final class LeaveStage extends AgentPart implements MemberLifecycle.Stage {
     /** For the first attempts of a member with work, in case its node is frozen. */
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(700);
 
@@ -43,7 +43,9 @@ public final class LeaveStage implements MemberLifecycle.Stage {
     /** @param command how the agent's command has ended, if it has */
     public record Request(Kind kind, MemberSnapshot self, Optional<CommandResult> command, String key) {}
 
-    private final AgentState agent;
+    private final MemberLifecycle lifecycle;
+    private final LeaseRelease leaseRelease;
+    private final CommandStatus commands;
     private final long begunNanos;
     private final long readersDeadlineNanos;
     private final Optional<LeaseRelease.PromiseRecord> earlyRelease;
@@ -54,53 +56,57 @@ public final class LeaveStage implements MemberLifecycle.Stage {
     private int refusals;
     private boolean awaitsPromises;
 
-    LeaveStage(AgentState agent, boolean withdraws, Optional<LeaseRelease.PromiseRecord> earlyRelease) {
+    LeaveStage(
+            AgentContext context,
+            MemberLifecycle lifecycle,
+            LeaseRelease leaseRelease,
+            CommandStatus commands,
+            boolean withdraws,
+            Optional<LeaseRelease.PromiseRecord> earlyRelease) {
+        super(context);
+        this.lifecycle = lifecycle;
+        this.leaseRelease = leaseRelease;
+        this.commands = commands;
         this.earlyRelease = earlyRelease;
-        this.agent = agent;
-        backoff = Backoff.forLeaving(agent.factory.random());
-        timeout = agent.lifecycle().isIdle() ? TIMEOUT : SHORT_TIMEOUT;
-        begunNanos = agent.timer.now();
-        readersDeadlineNanos = agent.timer.after(READERS_TIMEOUT);
-        request = withdraws ? Optional.of(request(agent, Kind.WITHDRAW)) : Optional.empty();
+        backoff = Backoff.forLeaving(factory.random());
+        timeout = lifecycle.isIdle() ? TIMEOUT : SHORT_TIMEOUT;
+        begunNanos = timer.now();
+        readersDeadlineNanos = timer.after(READERS_TIMEOUT);
+        request = withdraws ? Optional.of(request(Kind.WITHDRAW)) : Optional.empty();
     }
 
-    private static Request request(AgentState agent, Kind kind) {
+    private Request request(Kind kind) {
         return new Request(
-                kind,
-                agent.snapshot(),
-                agent.commands().result(),
-                agent.factory.randomUuid().toString());
+                kind, member.snapshot(), commands.result(), factory.randomUuid().toString());
     }
 
     @Override
     public Optional<LifecycleAction> next() {
         if (awaitsPromises) {
-            if (!agent.leaseRelease().isPending()) {
-                agent.lifecycle().end(ExitCode.LEFT, "");
+            if (!leaseRelease.isPending()) {
+                lifecycle.end(ExitCode.LEFT, "");
             }
             return Optional.empty();
         }
-        long deadlineNanos = agent.lifecycle().stopDeadlineNanos();
-        request = request.or(() -> chooseKind().map(kind -> request(agent, kind)));
-        if (request.isPresent() && agent.timer.isDueElseWake(deadlineNanos)) {
+        long deadlineNanos = lifecycle.stopDeadlineNanos();
+        request = request.or(() -> chooseKind().map(this::request));
+        if (request.isPresent() && timer.isDueElseWake(deadlineNanos)) {
             giveUp();
             return Optional.empty();
         }
-        Duration attemptTimeout = Duration.ofNanos(Math.min(timeout.toNanos(), deadlineNanos - agent.timer.now()));
+        Duration attemptTimeout = Duration.ofNanos(Math.min(timeout.toNanos(), deadlineNanos - timer.now()));
         return request.map(one -> new LifecycleAction.Leave(this, one, attemptTimeout));
     }
 
     /** Empty while readers may still give their promises back. */
     private Optional<Kind> chooseKind() {
-        boolean ended = agent.commands().haveEnded();
-        Goodbye goodbye =
-                agent.readers().leaveMode(ended).orLater(agent.shards().leaveMode(ended));
-        if (goodbye != Goodbye.WAIT) {
-            return Optional.of(goodbye == Goodbye.LEAVE ? Kind.LEAVE : Kind.REVOKE);
+        Goodbye mode = lifecycle.leaveMode();
+        if (mode != Goodbye.WAIT) {
+            return Optional.of(mode == Goodbye.LEAVE ? Kind.LEAVE : Kind.REVOKE);
         }
         // a promise may also run out
-        agent.timer.wakeIn(POLL_INTERVAL.toNanos());
-        return agent.timer.isDueElseWake(readersDeadlineNanos) ? Optional.of(Kind.REVOKE_RUNNING) : Optional.empty();
+        timer.wakeIn(POLL_INTERVAL.toNanos());
+        return timer.isDueElseWake(readersDeadlineNanos) ? Optional.of(Kind.REVOKE_RUNNING) : Optional.empty();
     }
 
     /**
@@ -109,41 +115,37 @@ public final class LeaveStage implements MemberLifecycle.Stage {
      * @param status 0 if there was no answer
      */
     public boolean onResponse(int status, String failure) {
-        boolean _ = agent.lifecycle().slot().release();
-        if (!agent.lifecycle().isIn(this)) {
+        lifecycle.slot().release();
+        if (!lifecycle.isIn(this)) {
             return false;
         }
         Kind kind = request.orElseThrow().kind;
         lastFailure = failure;
         if (status == 202 && (kind == Kind.REVOKE || kind == Kind.REVOKE_RUNNING)) {
-            agent.log.warn(
-                    "the application may still believe that it leads or owns shards, so " + agent.settings.memberId()
-                            + (earlyRelease.isEmpty()
-                                    ? " stays in the view until its lease has expired"
-                                    : " leaves when the last promise has run out"));
-            request = Optional.of(request(agent, Kind.DRAIN));
-        } else if (status == 200
-                && kind == Kind.DRAIN
-                && earlyRelease.isPresent()
-                && agent.commands().haveStopped()) {
+            log.warn("the application may still believe that it leads or owns shards, so " + settings.memberId()
+                    + (earlyRelease.isEmpty()
+                            ? " stays in the view until its lease has expired"
+                            : " leaves when the last promise has run out"));
+            request = Optional.of(request(Kind.DRAIN));
+        } else if (status == 200 && kind == Kind.DRAIN && earlyRelease.isPresent() && commands.haveStopped()) {
             awaitsPromises = true;
             request = Optional.empty();
-            agent.leaseRelease().schedule(earlyRelease.get());
-            agent.lifecycle().extendStop(earlyRelease.get().untilNanos() + READERS_TIMEOUT.toNanos());
+            leaseRelease.schedule(earlyRelease.get());
+            lifecycle.extendStop(earlyRelease.get().untilNanos() + READERS_TIMEOUT.toNanos());
         } else if (status / 100 == 2 || status == 404 || status == 409) {
-            agent.lifecycle().end(ExitCode.LEFT, "");
+            lifecycle.end(ExitCode.LEFT, "");
         } else if (status == 425 && ++refusals == MAX_REFUSALS) {
-            agent.log.warn("did not leave, because the application is still running: it stays a member until its"
+            log.warn("did not leave, because the application is still running: it stays a member until its"
                     + " lease ends");
-            agent.lifecycle().end(ExitCode.LEFT, "");
+            lifecycle.end(ExitCode.LEFT, "");
         } else if (status == 0 || status >= 500 || status == 408 || status == 425 || status == 429) {
-            boolean isOutage = agent.commands().waitsForNodes()
-                    && agent.timer.since(begunNanos).compareTo(OUTAGE_THRESHOLD) > 0;
+            boolean isOutage =
+                    commands.waitsForNodes() && timer.since(begunNanos).compareTo(OUTAGE_THRESHOLD) > 0;
             if (isOutage) {
-                agent.log.warnThrottled("can't leave yet, retrying until the lease ends: " + failure);
+                log.warnThrottled("can't leave yet, retrying until the lease ends: " + failure);
             }
-            timeout = agent.timer.since(begunNanos).compareTo(TIMEOUT) < 0 ? timeout : TIMEOUT;
-            agent.lifecycle().slot().delayNext(backoff.next());
+            timeout = timer.since(begunNanos).compareTo(TIMEOUT) < 0 ? timeout : TIMEOUT;
+            lifecycle.slot().delayNext(backoff.next());
             return true;
         } else {
             giveUp();
@@ -157,8 +159,8 @@ public final class LeaveStage implements MemberLifecycle.Stage {
             case DRAIN -> "could not drain the member: ";
             default -> "could not leave, but the monitor will notice that the member is gone: ";
         };
-        agent.log.warn(what + lastFailure);
-        agent.leaseRelease().onLeaveUndelivered();
-        agent.lifecycle().end(ExitCode.LEFT, "");
+        log.warn(what + lastFailure);
+        leaseRelease.onLeaveUndelivered();
+        lifecycle.end(ExitCode.LEFT, "");
     }
 }

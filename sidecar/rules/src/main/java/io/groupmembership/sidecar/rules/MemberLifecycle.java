@@ -10,6 +10,7 @@ import io.groupmembership.sidecar.rules.UnreachableBackoff.HeartbeatOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * The life of a member, as long as the agent runs:
@@ -31,7 +32,7 @@ import java.util.OptionalLong;
  *   <li>If a stop is requested: leave ({@link LeaveStage}). If a join has no response yet, or must wait: withdraw it.
  * </ol>
  */
-public final class MemberLifecycle {
+public final class MemberLifecycle extends AgentPart {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(200);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
     private static final Duration STABLE_TIME = Duration.ofMinutes(1);
@@ -60,7 +61,13 @@ public final class MemberLifecycle {
     /** The answer that made an instance a member. */
     public record Admission(JoinResponse membership, AnnouncedAddresses addresses, long nanos) {}
 
-    private final AgentState agent;
+    private final ApplicationState application;
+    private final GracefulShutdown shutdown;
+    private final LeaseRelease leaseRelease;
+    private final ReaderRegistry readers;
+    private final MemberShards shards;
+    private final Supplier<CommandStatus> commands;
+    private final Supplier<StreamSuspension> newSuspension;
     private final RequestSlot slot;
     private final Backoff rejoinBackoff;
     private final Backoff verifyBackoff;
@@ -80,19 +87,34 @@ public final class MemberLifecycle {
     private long watchedSinceNanos;
     private boolean wasIdle = true;
 
-    MemberLifecycle(AgentState agent) {
-        this.agent = agent;
-        slot = new RequestSlot(agent.timer);
-        rejoinBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, agent.factory.random());
-        verifyBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, agent.factory.random());
-        unreachableBackoff = new UnreachableBackoff(agent.factory.random());
-        leadRequests = new RequestRetrier<>(agent, this::leadRequest);
-        joinStage = new JoinStage(agent, null, null);
+    MemberLifecycle(
+            AgentContext context,
+            ApplicationState application,
+            GracefulShutdown shutdown,
+            LeaseRelease leaseRelease,
+            ReaderRegistry readers,
+            MemberShards shards,
+            Supplier<CommandStatus> commands,
+            Supplier<StreamSuspension> newSuspension) {
+        super(context);
+        this.application = application;
+        this.shutdown = shutdown;
+        this.leaseRelease = leaseRelease;
+        this.readers = readers;
+        this.shards = shards;
+        this.commands = commands;
+        this.newSuspension = newSuspension;
+        slot = new RequestSlot(timer);
+        rejoinBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, factory.random());
+        verifyBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, factory.random());
+        unreachableBackoff = new UnreachableBackoff(factory.random());
+        leadRequests = new RequestRetrier<>(timer, log, factory.random(), this::watchedIncarnation, this::leadRequest);
+        joinStage = new JoinStage(context, this, readers, leaseRelease, null, null);
     }
 
     public void begin(Network newNetwork) {
         network = newNetwork;
-        if (agent.settings.joinsOnceOnly()) {
+        if (settings.joinsOnceOnly()) {
             enter(joinStage);
         } else {
             joinAsNewInstance();
@@ -117,15 +139,25 @@ public final class MemberLifecycle {
     }
 
     private Optional<Step> leadRequest() {
-        Step step = agent.candidacy().next(agent.timer.now());
+        Step step = member.candidacy().next(timer.now());
         if (step instanceof Step.Wait wait) {
-            agent.timer.wakeIn(wait.nanos());
+            timer.wakeIn(wait.nanos());
         }
         return step instanceof Step.Wait || step instanceof Step.Nothing ? Optional.empty() : Optional.of(step);
     }
 
     Optional<WatchStage> watch() {
         return watch;
+    }
+
+    /** The incarnation whose state the agent watches; empty while the instance is not a member. */
+    Optional<Long> watchedIncarnation() {
+        return watch.map(one -> one.incarnation);
+    }
+
+    /** Returns the incarnation whose shard lists to read from an older node now. See {@link MemberShards#nextStream}. */
+    public Optional<Long> nextShardStream() {
+        return shards.nextStream(watch.filter(WatchStage::lacksShards).map(one -> one.incarnation));
     }
 
     /** Whether the agent knows its member's state, and follows it by a stream or by pings. */
@@ -155,17 +187,19 @@ public final class MemberLifecycle {
     private void enter(Stage next) {
         stage = next;
         slot.cancel();
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
     // ---- joining
 
     void joinAsNewInstance() {
-        agent.earlyRelease().ifPresent(agent.leaseRelease()::schedule);
+        leaseRelease.earlyRelease(application.stopAheadNanos()).ifPresent(leaseRelease::schedule);
         stopWatching();
         admission = Optional.empty();
-        agent.onJoining(agent.factory.newInstance());
-        joinStage = new JoinStage(agent, agent.snapshot().instance(), null);
+        shards.onMembershipEnded();
+        member.onJoining(factory.newInstance());
+        joinStage = new JoinStage(
+                context, this, readers, leaseRelease, member.snapshot().instance(), null);
         enter(joinStage);
     }
 
@@ -176,7 +210,7 @@ public final class MemberLifecycle {
     }
 
     void adopt(JoinResponse membership, AnnouncedAddresses addresses, boolean isFirstView, long requestedNanos) {
-        long held = agent.snapshot().incarnation();
+        long held = member.snapshot().incarnation();
         long given = membership.incarnation();
         boolean known = watch.isPresent() && given == held;
         if (!known && given <= held) {
@@ -188,27 +222,35 @@ public final class MemberLifecycle {
         }
         if (!known) {
             stopWatching();
-            admission = Optional.of(new Admission(membership, addresses, agent.timer.now()));
-            if (agent.settings.joinsOnceOnly()) {
+            admission = Optional.of(new Admission(membership, addresses, timer.now()));
+            if (settings.joinsOnceOnly()) {
                 end(ExitCode.LEFT, "");
                 return;
             }
-            agent.readers().lending.accepted(requestedNanos);
-            agent.application().onPolicy(membership.lease());
-            agent.onAdmitted(
-                    given,
-                    membership.view(),
-                    membership.monitor(),
-                    Boolean.TRUE.equals(membership.lease().outlasts()));
-            watch = Optional.of(new WatchStage(agent, given, membership.view(), isFirstView));
+            admit(membership, requestedNanos);
+            watch = Optional.of(new WatchStage(context, this, shards, newSuspension.get(), isFirstView));
         }
         Optional<HeartbeatKey> key = key(membership.heartbeat());
         if (key.isEmpty() && membership.heartbeat().mode().equals(HeartbeatMode.UDP.word())) {
-            agent.log.warnThrottled(
+            log.warnThrottled(
                     "the node sent no key for heartbeats: the agent can't answer them, and the member will be removed");
         }
         network.adopt(given, key);
         startWatching();
+    }
+
+    /** Starts a new incarnation in all parts that keep state for one. */
+    private void admit(JoinResponse membership, long requestedNanos) {
+        application.onPolicy(membership.lease());
+        shards.onMembershipEnded();
+        Candidacy candidacy = factory.candidacy(membership.incarnation(), settings.role());
+        member.onAdmitted(membership.incarnation(), membership.view(), membership.monitor(), candidacy);
+        candidacy.checked(application.isPassing());
+        shards.onAdmitted();
+        leaseRelease.onAdmitted();
+        readers.onAdmitted(requestedNanos);
+        leaseRelease.onListed(Boolean.TRUE.equals(membership.lease().outlasts()), false);
+        member.onAdmissionComplete();
     }
 
     private static Optional<HeartbeatKey> key(JoinResponse.Heartbeat heartbeat) {
@@ -217,36 +259,67 @@ public final class MemberLifecycle {
         return id == null || key == null ? Optional.empty() : Optional.of(HeartbeatKey.of(id, key));
     }
 
-    /** A late goodbye has been accepted, so a join need not wait any longer. */
-    void onLeaseReleased() {
-        if (isIn(joinStage)) {
+    /**
+     * Returns the lease to release now, and stops answering heartbeats, because the release ends the granted lease.
+     * Report the result to {@link #onReleaseResponse}.
+     */
+    public Optional<LeaseRelease.PromiseRecord> nextRelease() {
+        Optional<LeaseRelease.PromiseRecord> release =
+                leaseRelease.next(commands.get().haveStopped());
+        if (release.isPresent()) {
+            network.stopAnswering();
+            // no ping can announce the removal any more
+            watch.ifPresent(one -> one.needStream(one.expectsNoWork()));
+        }
+        return release;
+    }
+
+    /** Takes the result of a lease release. After a success, a join need not wait any longer. */
+    public void onReleaseResponse(Optional<String> failure) {
+        if (leaseRelease.onResponse(failure) && isIn(joinStage)) {
             slot.delayNext(Duration.ZERO);
         }
     }
 
-    /** A late goodbye ends the lease that the nodes have granted. */
-    void stopAnswering() {
-        network.stopAnswering();
-        // no ping can announce the removal any more
-        watch.ifPresent(one -> one.needStream(one.expectsNoWork()));
-    }
-
     void onReplacedBy(long successor) {
-        lose(agent.snapshot().view(), "replaced");
+        lose(member.snapshot().view(), "replaced");
         admission = Optional.empty();
         String reason = "incarnation " + successor + " has replaced it";
-        if (agent.settings.waitsWhenReplaced()) {
-            agent.log.warnThrottled("waiting until the name is free: " + reason);
+        if (settings.waitsWhenReplaced()) {
+            log.warnThrottled("waiting until the name is free: " + reason);
             joinAgain(rejoinBackoff.next());
         } else {
             endAsTakenAway(reason);
         }
     }
 
-    // ---- following
+    // ---- watching
+
+    /** Applies an event that shows the member in a view. */
+    void onView(GroupEvent event, boolean leads) {
+        if (event.boundToRun()) {
+            readers.onBoundToRun();
+        }
+        member.onViewNumber(event.view());
+        GroupEvent.MemberEntry own = event.entry();
+        if (own != null) {
+            member.onListed(own.drained());
+            leaseRelease.onListed(own.outlasts(), own.revoked());
+            member.candidacy().listed(own.drained() || member.lease().isRevoked(), own.ready(), own.order());
+            if (own.terminating()) {
+                shutdown.onPodTerminating();
+            }
+            if (own.yields()) {
+                member.candidacy().resign(own.order(), timer.now());
+            }
+        }
+        member.candidacy().saw(event.view(), leads);
+        application.onView(leads);
+        member.publish();
+    }
 
     void startWatching() {
-        watchedSinceNanos = agent.timer.now();
+        watchedSinceNanos = timer.now();
         enter(watch.orElseThrow().resume());
     }
 
@@ -267,14 +340,14 @@ public final class MemberLifecycle {
         if (!isIdle()) {
             watch.ifPresent(WatchStage::skipBackoff);
             leadRequests.skipBackoff();
-            agent.shards().reports().skipBackoff();
+            shards.reports().skipBackoff();
         }
     }
 
     /** Empty if work may depend on the agent's next request. */
     public Optional<HelloHint> hint() {
         return Optional.of(admission.isEmpty() ? HelloHint.NEWCOMER : HelloHint.IDLE)
-                .filter(_ -> isIdle() && !agent.leaseRelease().isPending());
+                .filter(_ -> isIdle() && !leaseRelease.isPending());
     }
 
     /** Without a membership, the last one counts. */
@@ -282,13 +355,13 @@ public final class MemberLifecycle {
         return watch.map(WatchStage::expectsNoWork).orElse(wasIdle);
     }
 
-    /** Part of {@link AgentState#advanceTo}. */
+    /** Part of each tick. */
     public void onTick() {
-        if (watch.isEmpty() || !agent.settings.isLeased()) {
+        if (watch.isEmpty() || !settings.isLeased()) {
             return;
         }
-        if (agent.candidacy().isVoid()) {
-            agent.log.warn("the cluster was recovered or restored: joining again");
+        if (member.candidacy().isVoid()) {
+            log.warn("the cluster was recovered or restored: joining again");
             joinAsNewInstance();
         } else if (isIn(watch.get())) {
             watch.get().onTick();
@@ -301,9 +374,9 @@ public final class MemberLifecycle {
     }
 
     private Duration nextDelay(Backoff backoff) {
-        if (agent.timer.since(watchedSinceNanos).compareTo(STABLE_TIME) > 0) {
+        if (timer.since(watchedSinceNanos).compareTo(STABLE_TIME) > 0) {
             backoff.reset();
-            watchedSinceNanos = agent.timer.now();
+            watchedSinceNanos = timer.now();
         }
         return backoff.next();
     }
@@ -323,9 +396,9 @@ public final class MemberLifecycle {
     // ---- the end of an incarnation
 
     void onRemoved(long view, String reason) {
-        boolean confirmed = watch.isPresent() && agent.snapshot().leaseEndsNanos() != null;
+        boolean confirmed = watch.isPresent() && member.snapshot().leaseEndsNanos() != null;
         lose(view, reason);
-        if (reason.equals("replaced") && !agent.settings.waitsWhenReplaced()) {
+        if (reason.equals("replaced") && !settings.waitsWhenReplaced()) {
             endAsTakenAway("another instance has replaced it");
         } else if (reason.equals("left")) {
             endAsTakenAway("somebody else ended it");
@@ -341,9 +414,11 @@ public final class MemberLifecycle {
         boolean wasMember = watch.isPresent();
         stopWatching();
         if (wasMember && reason.equals("left")) {
-            agent.onLeft();
+            shards.onMembershipEnded();
+            member.onLeft();
         } else if (wasMember) {
-            agent.onRemoved(view, reason);
+            shards.onMembershipEnded();
+            member.onRemoved(view, reason);
         }
     }
 
@@ -351,11 +426,11 @@ public final class MemberLifecycle {
         wasIdle = isIdle();
         network.stopAnswering();
         watch = Optional.empty();
-        agent.shards().slot().cancel();
+        shards.slot().cancel();
     }
 
     private Optional<Duration> delayIfUnreachable(Admission last, boolean confirmed, String reason) {
-        boolean isLeased = agent.settings.isLeased();
+        boolean isLeased = settings.isLeased();
         // the nodes confirm nothing to a member that they evict
         HeartbeatOutcome ofLease = confirmed
                 ? HeartbeatOutcome.CONFIRMED
@@ -364,24 +439,25 @@ public final class MemberLifecycle {
                 ? ofLease
                 : reason.equals("crashed") ? HeartbeatOutcome.REMOVED_AS_CRASHED : HeartbeatOutcome.UNKNOWN;
         Optional<Duration> pause =
-                unreachableBackoff.delayAfter(heard, agent.timer.since(last.nanos), last.membership.lease());
+                unreachableBackoff.delayAfter(heard, timer.since(last.nanos), last.membership.lease());
         String address = last.addresses.heartbeatAddress();
         String problem = isLeased
                 ? "no heartbeat got through at " + address + ". Let the nodes reach that address over UDP or TCP"
                 : "the application did not answer the nodes at " + address + ". Check that it listens there";
-        pause.ifPresent(time -> agent.log.warn(problem + ", or name another with --heartbeat-address, as behind NAT."
+        pause.ifPresent(time -> log.warn(problem + ", or name another with --heartbeat-address, as behind NAT."
                 + " Joining again in " + Math.ceilDiv(time.toMillis(), 1_000) + " s"));
         return pause;
     }
 
     /** @param failure empty if it answers, or if the agent can't tell */
     public void onApplicationProbed(Optional<String> failure) {
-        if (slot.release()) {
+        slot.release();
+        if (slot.isCancelled()) {
             return;
         }
         failure.ifPresentOrElse(
                 reason -> {
-                    agent.log.warnThrottled("waiting to join again until the application answers: " + reason);
+                    log.warnThrottled("waiting to join again until the application answers: " + reason);
                     slot.delayNext(PROBE_INTERVAL);
                 },
                 this::joinAsNewInstance);
@@ -392,9 +468,9 @@ public final class MemberLifecycle {
     /** Leaves within a time limit. Only the first request counts. */
     public void stop(Duration timeout) {
         if (stopNanos.isEmpty()) {
-            stopNanos = OptionalLong.of(agent.timer.after(timeout));
+            stopNanos = OptionalLong.of(timer.after(timeout));
             slot.cancel();
-            agent.timer.signalChange();
+            timer.signalChange();
         }
     }
 
@@ -404,8 +480,8 @@ public final class MemberLifecycle {
 
     /** When the agent gives up leaving. */
     long stopDeadlineNanos() {
-        return agent.commands().waitsForNodes()
-                ? Math.max(stopNanos.orElseThrow(), agent.leaseRelease().grantedUntilNanos())
+        return commands.get().waitsForNodes()
+                ? Math.max(stopNanos.orElseThrow(), leaseRelease.grantedUntilNanos())
                 : stopNanos.orElseThrow();
     }
 
@@ -415,7 +491,7 @@ public final class MemberLifecycle {
 
     /** Whether the agent may exit after a stop. */
     boolean pollEnded() {
-        boolean isLate = stopNanos.isPresent() && agent.timer.isDueElseWake(stopDeadlineNanos());
+        boolean isLate = stopNanos.isPresent() && timer.isDueElseWake(stopDeadlineNanos());
         if (isLate && stage instanceof LeaveStage leaveStage) {
             leaveStage.giveUp();
         }
@@ -427,21 +503,28 @@ public final class MemberLifecycle {
         boolean isMember = watch.isPresent();
 
         boolean withdraws = !isMember && isIn(joinStage) && joinStage.wasSent();
-        Optional<LeaseRelease.PromiseRecord> earlyRelease = agent.earlyRelease();
+        Optional<LeaseRelease.PromiseRecord> earlyRelease = leaseRelease.earlyRelease(application.stopAheadNanos());
         stopWatching();
-        agent.onLeft();
+        shards.onMembershipEnded();
+        member.onLeft();
         if (isMember || withdraws) {
-            enter(new LeaveStage(agent, withdraws, earlyRelease));
+            enter(new LeaveStage(context, this, leaseRelease, commands.get(), withdraws, earlyRelease));
         } else {
             end(ExitCode.LEFT, "");
         }
     }
 
+    /** How the member may leave, given what its readers were promised about the lead and about shards. */
+    Candidacy.Goodbye leaveMode() {
+        boolean ended = commands.get().haveEnded();
+        return readers.leaveMode(ended).orLater(shards.leaveMode(ended));
+    }
+
     private void endAsTakenAway(String reason) {
         end(
                 ExitCode.TAKEN_AWAY,
-                "the membership of " + agent.settings.group() + "/" + agent.settings.memberId() + " incarnation "
-                        + agent.snapshot().incarnation() + " is over: " + reason);
+                "the membership of " + settings.group() + "/" + settings.memberId() + " incarnation "
+                        + member.snapshot().incarnation() + " is over: " + reason);
     }
 
     /** Ends without a goodbye. */

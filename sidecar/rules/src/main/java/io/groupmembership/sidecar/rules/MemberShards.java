@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +19,18 @@ import org.jspecify.annotations.Nullable;
  * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send them
  * on a stream of their own.
  */
-public final class MemberShards {
+public final class MemberShards extends AgentPart {
 
     /** @param failures empty if the nodes know them, or can't store them */
     public record Report(int capacity, List<Grant> released, Optional<List<ShardFailure>> failures) {}
 
-    private final AgentState agent;
+    /** No request to the local API can name this reader. */
+    private static final String COMMAND_READER = "the command";
+
+    private final ApplicationState application;
+    private final LeaseRelease leaseRelease;
+    private final ReaderRegistry readers;
+    private final Runnable expectWork;
     private final RequestSlot slot;
     private final Backoff backoff;
     private final RequestRetrier<Report> reports;
@@ -40,19 +47,29 @@ public final class MemberShards {
     /** Whether a reader has been connected since the membership began to end. */
     private boolean isListening;
 
-    MemberShards(AgentState agent) {
-        this.agent = agent;
-        slot = new RequestSlot(agent.timer);
-        backoff = Backoff.forRequests(agent.factory.random());
-        reports = new RequestRetrier<>(agent, this::report);
-        failing = new ShardFailureTracker(agent, () -> true);
+    MemberShards(
+            AgentContext context,
+            ApplicationState application,
+            LeaseRelease leaseRelease,
+            ReaderRegistry readers,
+            Supplier<Optional<Long>> watchedIncarnation,
+            Runnable expectWork) {
+        super(context);
+        this.application = application;
+        this.leaseRelease = leaseRelease;
+        this.readers = readers;
+        this.expectWork = expectWork;
+        slot = new RequestSlot(timer);
+        backoff = Backoff.forRequests(factory.random());
+        reports = new RequestRetrier<>(timer, log, factory.random(), watchedIncarnation, this::report);
+        failing = new ShardFailureTracker(timer, () -> true);
         ownership.end();
     }
 
     // ---- the membership
 
     void onAdmitted() {
-        ownership = agent.factory.ownership(agent.timer.now());
+        ownership = factory.ownership(timer.now());
         wasRequested = false;
     }
 
@@ -62,7 +79,7 @@ public final class MemberShards {
     }
 
     Goodbye leaveMode(boolean applicationEnded) {
-        if (!ownership.isHeld(agent.timer.now()) || (applicationEnded && !isListening)) {
+        if (!ownership.isHeld(timer.now()) || (applicationEnded && !isListening)) {
             return Goodbye.LEAVE;
         }
         return isListening ? Goodbye.WAIT : Goodbye.REVOKE;
@@ -78,10 +95,10 @@ public final class MemberShards {
     private void markRequested() {
         if (!wasRequested) {
             wasRequested = true;
-            agent.lifecycle().expectWork();
+            expectWork.run();
             onFirstRequest.run();
             onFirstRequest = () -> {};
-            agent.timer.signalChange();
+            timer.signalChange();
         }
     }
 
@@ -94,7 +111,7 @@ public final class MemberShards {
     }
 
     boolean isInUse() {
-        return ownership.isInUse(agent.timer.now());
+        return ownership.isInUse(timer.now());
     }
 
     boolean hasList() {
@@ -104,22 +121,22 @@ public final class MemberShards {
     void setFailures(List<ShardFailure> latest) {
         if (!latest.equals(failures)) {
             if (failures.isEmpty()
-                    && agent.settings.movesFailing()
+                    && settings.movesFailing()
                     && ownership.list().failures() == null) {
-                agent.log.warn("--move-failing has no effect until the cluster has format level 8");
+                log.warn("--move-failing has no effect until the cluster has format level 8");
             }
             failures = latest;
-            agent.timer.signalChange();
+            timer.signalChange();
         }
     }
 
     private Optional<Report> report() {
-        agent.timer.wakeIn(ownership.nanosUntilDue(agent.timer.now()));
+        timer.wakeIn(ownership.nanosUntilDue(timer.now()));
         ShardList list = ownership.list();
         Optional<List<ShardFailure>> news = Optional.of(failures)
                 .filter(own -> list.capacity() > 0 && list.failures() != null && !own.equals(list.failures()));
         return ownership
-                .report(agent.timer.now())
+                .report(timer.now())
                 .map(report -> new Report(report.capacity(), report.released(), news))
                 .or(() -> news.map(_ -> new Report(list.capacity(), List.of(), news)));
     }
@@ -130,18 +147,13 @@ public final class MemberShards {
     }
 
     /** The incarnation whose lists to read now. Report the end of the stream to {@link #onStreamEnded}. */
-    public Optional<Long> nextStream() {
-        return wasRequested && slot.isFree()
-                ? slot.acquire(agent.lifecycle()
-                        .watch()
-                        .filter(WatchStage::lacksShards)
-                        .map(watch -> watch.incarnation))
-                : Optional.empty();
+    public Optional<Long> nextStream(Optional<Long> incarnation) {
+        return wasRequested && slot.isFree() ? slot.acquire(incarnation) : Optional.empty();
     }
 
     /** Returns whether to read on. */
     public boolean onList(long incarnation, ShardList list) {
-        if (incarnation != agent.snapshot().incarnation()) {
+        if (incarnation != member.snapshot().incarnation()) {
             return false;
         }
         backoff.reset();
@@ -152,11 +164,11 @@ public final class MemberShards {
     void onList(ShardList list) {
         ownership.listed(list);
         if (wasRequested && list.count() == 0 && !lacksShards) {
-            agent.log.warn(
+            log.warn(
                     "the group has no shards: waiting until 'gm shards --count' or spec.shards of its Group sets some");
         }
         lacksShards = wasRequested && list.count() == 0;
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
     /**
@@ -165,10 +177,11 @@ public final class MemberShards {
      * @param moved whether the agent uses another node by now
      */
     public boolean onStreamEnded(Optional<String> failure, boolean moved) {
-        if (slot.release() || moved) {
+        slot.release();
+        if (slot.isCancelled() || moved) {
             return false;
         }
-        failure.ifPresent(reason -> agent.log.warnThrottled("can't follow the member's shards: " + reason));
+        failure.ifPresent(reason -> log.warnThrottled("can't follow the member's shards: " + reason));
         slot.delayNext(backoff.next());
         return true;
     }
@@ -182,16 +195,16 @@ public final class MemberShards {
      * @param after the version that the reader has; negative if it wants an answer at once
      */
     public Poll poll(String reader, int capacity, long after, long done, OptionalLong startedNanos) {
-        if (agent.readers().checkWithheld(startedNanos)) {
+        if (readers.checkWithheld(startedNanos)) {
             return new Poll(reader, after, null, after == 0 ? ReaderRegistry.POLL_INTERVAL.toNanos() : 0);
         }
-        ownership.asks(reader, limited(capacity), done, agent.timer.now());
+        ownership.asks(reader, limited(capacity), done, timer.now());
         markRequested();
         isListening = true;
         Poll poll = new Poll(reader, after, ownership, Ownership.LONGEST_WAIT_NANOS);
         poll.acknowledges = done != 0;
         open.add(poll);
-        agent.timer.signalChange();
+        timer.signalChange();
         return poll;
     }
 
@@ -207,7 +220,7 @@ public final class MemberShards {
     }
 
     private int limited(int capacity) {
-        return Math.min(capacity, agent.settings.maxShards());
+        return Math.min(capacity, settings.maxShards());
     }
 
     /** A request that waits for news. */
@@ -227,27 +240,27 @@ public final class MemberShards {
             this.reader = reader;
             this.after = after;
             this.polled = polled;
-            this.deadlineNanos = agent.timer.now() + waitNanos;
+            this.deadlineNanos = timer.now() + waitNanos;
         }
 
         /** Empty until it is due. It is a promise. */
         public Optional<Ownership.Answer> answer() {
-            long nowNanos = agent.timer.now();
-            boolean isOver = disconnected || agent.timer.isDueElseWake(deadlineNanos);
+            long nowNanos = timer.now();
+            boolean isOver = disconnected || timer.isDueElseWake(deadlineNanos);
             if (polled == null) {
                 return isOver ? Optional.of(new Ownership.Answer(0, 0, List.of(), nowNanos)) : Optional.empty();
             }
             boolean promises = polled.equals(ownership)
                     && !disconnected
-                    && !agent.candidacy().isVoid();
-            long endsNanos = promises ? agent.leaseEnd().orElse(nowNanos) : nowNanos;
+                    && !member.candidacy().isVoid();
+            long endsNanos = promises ? member.leaseEnd().orElse(nowNanos) : nowNanos;
             if (!isOver && polled.equals(ownership) && !polled.hasNews(reader, after, endsNanos, nowNanos)) {
                 return Optional.empty();
             }
             open.remove(this);
-            agent.leaseRelease().recordPromise();
+            leaseRelease.recordPromise();
             if (acknowledges) {
-                polled.prolong(reader, endsNanos, agent.application().grace().toNanos(), nowNanos);
+                polled.prolong(reader, endsNanos, application.grace().toNanos(), nowNanos);
             }
             return Optional.of(polled.answer(reader, endsNanos, nowNanos));
         }
@@ -257,24 +270,24 @@ public final class MemberShards {
             if (open.remove(this) && open.isEmpty()) {
                 isListening = false;
             }
-            agent.timer.signalChange();
+            timer.signalChange();
         }
     }
 
     /** The reader has stopped all shards for good. */
     public void leave(String reader) {
-        ownership.leaves(reader, agent.timer.now());
-        agent.timer.signalChange();
+        ownership.leaves(reader, timer.now());
+        timer.signalChange();
     }
 
     /** As {@link Ownership#supervise}. */
     Ownership.Answer supervise(int capacity, Set<Grant> running) {
-        long nowNanos = agent.timer.now();
+        long nowNanos = timer.now();
         Optional<Ownership.Report> before = ownership.report(nowNanos);
-        Ownership.Answer answer = ownership.supervise(CommandController.READER, limited(capacity), running, nowNanos);
+        Ownership.Answer answer = ownership.supervise(COMMAND_READER, limited(capacity), running, nowNanos);
         markRequested();
         if (!ownership.report(nowNanos).equals(before)) {
-            agent.timer.signalChange();
+            timer.signalChange();
         }
         return answer;
     }

@@ -24,14 +24,22 @@ public final class PerShardController extends CommandController {
     public static final int MAX_SHARDS = 256;
 
     /** The grants that may still have a process, or whose stop has failed. */
+    private final MemberShards shards;
+
     private final Map<CommandRun, Grant> grants = new HashMap<>();
 
     private final ShardFailureTracker failing;
     private Set<Grant> wanted = Set.of();
 
-    PerShardController(AgentState agent) {
-        super(agent);
-        failing = new ShardFailureTracker(agent, agent.settings::movesFailing);
+    PerShardController(
+            AgentContext context,
+            ApplicationState application,
+            GracefulShutdown shutdown,
+            MemberLifecycle lifecycle,
+            MemberShards shards) {
+        super(context, application, shutdown, lifecycle);
+        this.shards = shards;
+        failing = new ShardFailureTracker(timer, settings::movesFailing);
     }
 
     @Override
@@ -40,11 +48,11 @@ public final class PerShardController extends CommandController {
             return super.reconcile();
         }
         enforceLease();
-        MemberSnapshot self = agent.snapshot();
-        boolean isMember = self.leaseEndsNanos() != null && !agent.candidacy().isVoid();
+        MemberSnapshot self = member.snapshot();
+        boolean isMember = self.leaseEndsNanos() != null && !member.candidacy().isVoid();
         boolean takes = isMember && endRequest.isEmpty();
         Optional<Ownership.Answer> answer = isMember
-                ? Optional.of(agent.shards().supervise(takes ? MAX_SHARDS : 0, Set.copyOf(grants.values())))
+                ? Optional.of(shards.supervise(takes ? MAX_SHARDS : 0, Set.copyOf(grants.values())))
                 : Optional.empty();
         wanted = Set.copyOf(answer.map(Ownership.Answer::shards).orElse(List.of()));
         boolean isPlanned = takes || endRequest.equals(OptionalInt.of(ExitCode.LEFT));
@@ -52,16 +60,15 @@ public final class PerShardController extends CommandController {
             Grant grant = Objects.requireNonNull(grants.get(run));
             failing.onRunning(grant.shard(), run.startedNanos);
             if (run.incarnation == self.incarnation()) {
-                agent.leaseEnd().ifPresent(run::extend);
+                member.leaseEnd().ifPresent(run::extend);
             }
             if (run.isOver() || !wanted.contains(grant)) {
-                run.stop(isPlanned && !run.isOver() ? agent.settings.stop().grace() : Duration.ZERO);
+                run.stop(isPlanned && !run.isOver() ? settings.stop().grace() : Duration.ZERO);
             }
         }
-        answer.filter(_ -> agent.shards().hasList())
-                .ifPresent(told -> agent.shards()
-                        .setFailures(failing.update(
-                                wanted.stream().map(Grant::shard).collect(Collectors.toSet()), told.count())));
+        answer.filter(_ -> shards.hasList())
+                .ifPresent(told -> shards.setFailures(
+                        failing.update(wanted.stream().map(Grant::shard).collect(Collectors.toSet()), told.count())));
         return answer.filter(_ -> hasTimeToRun()).flatMap(this::startOne);
     }
 
@@ -69,11 +76,10 @@ public final class PerShardController extends CommandController {
         Set<Integer> running = grants.values().stream().map(Grant::shard).collect(Collectors.toSet());
         for (Grant grant : answer.shards()) {
             if (!running.contains(grant.shard()) && failing.mayStart(grant.shard())) {
-                CommandRun run = new CommandRun(
-                        agent,
+                CommandRun run = newRun(
                         "shard " + grant.shard() + " token " + grant.token(),
-                        agent.snapshot().incarnation(),
-                        agent.leaseEnd().orElseThrow());
+                        member.snapshot().incarnation(),
+                        member.leaseEnd().orElseThrow());
                 grants.put(run, grant);
                 return start(
                         run,
@@ -99,7 +105,7 @@ public final class PerShardController extends CommandController {
             endRequest = OptionalInt.of(ExitCode.REFUSED);
         } else if (run.hasExitedByItself() && wanted.contains(grant)) {
             Duration time = failing.onExit(grant.shard(), end.exitCode());
-            agent.log.warn("the command of shard " + grant.shard() + " has exited with " + end.exitCode()
+            log.warn("the command of shard " + grant.shard() + " has exited with " + end.exitCode()
                     + ": starting it again in " + time.toSeconds() + " s");
         }
     }

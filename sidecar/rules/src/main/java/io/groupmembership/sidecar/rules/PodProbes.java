@@ -44,8 +44,10 @@ public final class PodProbes {
         int against;
     }
 
-    private final AgentState agent;
     private final List<DeclaredProbe> probes;
+    private final WakeupTimer timer;
+    private final ApplicationState application;
+    private final PreStopHooks hooks;
     private final Map<DeclaredProbe, Tally> tallies = new HashMap<>();
 
     /** Of the present run; 0 in a standby. */
@@ -55,9 +57,11 @@ public final class PodProbes {
     private long delayEndsNanos;
     private int turn;
 
-    PodProbes(AgentState agent) {
-        this.agent = agent;
-        this.probes = agent.settings.probes();
+    PodProbes(List<DeclaredProbe> probes, WakeupTimer timer, ApplicationState application, PreStopHooks hooks) {
+        this.probes = probes;
+        this.timer = timer;
+        this.application = application;
+        this.hooks = hooks;
     }
 
     /** Empty if the pod has no such probe. */
@@ -73,7 +77,7 @@ public final class PodProbes {
         }
         Optional<DeclaredProbe> nextAttempt =
                 pendingStartup(container).or(() -> own).filter(this::isPastDelay);
-        if (agent.application().leaderToken() == 0) {
+        if (application.leaderToken() == 0) {
             return Optional.of(Verdict.PASS);
         }
         if (isReadiness && !nextAttempt.equals(own)) {
@@ -96,13 +100,13 @@ public final class PodProbes {
                 .filter(probe -> probe.target().isPresent() && mayBegin(probe))
                 .filter(probe -> probe.isAwaited() || probe.kind() == DeclaredProbe.Kind.STARTUP)
                 .toList();
-        if (awaited.isEmpty() || !agent.timer.isDueElseWake(delayEndsNanos)) {
+        if (awaited.isEmpty() || !timer.isDueElseWake(delayEndsNanos)) {
             return Optional.empty();
         }
         DeclaredProbe probe = awaited.get(Math.floorMod(turn++, awaited.size()));
         long delayNanos = Math.min(
-                agent.timer.since(startedNanos).toNanos() / 10, probe.period().toNanos());
-        delayEndsNanos = agent.timer.now() + Math.max(delayNanos, MIN_DELAY.toNanos());
+                timer.since(startedNanos).toNanos() / 10, probe.period().toNanos());
+        delayEndsNanos = timer.now() + Math.max(delayNanos, MIN_DELAY.toNanos());
         return Optional.of(new Attempt(probe, token));
     }
 
@@ -133,7 +137,7 @@ public final class PodProbes {
 
     public Verdict onResult(Attempt attempt, Optional<String> failure) {
         trackCurrentRun();
-        if (token == 0 || attempt.token() != agent.application().leaderToken()) {
+        if (token == 0 || attempt.token() != application.leaderToken()) {
             // a command that is being stopped may fail
             return Verdict.PASS;
         }
@@ -142,8 +146,8 @@ public final class PodProbes {
         Tally tally = tally(probe);
         if (failure.isEmpty() && !tally.hasSucceeded) {
             tally.hasSucceeded = true;
-            delayEndsNanos = agent.timer.now();
-            agent.timer.signalChange();
+            delayEndsNanos = timer.now();
+            timer.signalChange();
         }
         tally.against = tally.passes == failure.isEmpty() ? 0 : tally.against + 1;
         if (tally.against >= (tally.passes ? probe.failures() : probe.successes())) {
@@ -155,7 +159,7 @@ public final class PodProbes {
         long attemptSeconds =
                 Math.max(probe.period().toSeconds(), probe.timeout().toSeconds());
         long allowedSeconds = probe.initialDelay().toSeconds() + attemptSeconds * probe.failures();
-        return isStartup && agent.timer.since(startedNanos).toSeconds() < allowedSeconds
+        return isStartup && timer.since(startedNanos).toSeconds() < allowedSeconds
                 ? Verdict.PASS
                 : new Verdict(failure);
     }
@@ -169,10 +173,10 @@ public final class PodProbes {
     }
 
     private void trackCurrentRun() {
-        long present = agent.application().servingToken();
+        long present = hooks.servingToken();
         if (present != token) {
             token = present;
-            startedNanos = agent.timer.now();
+            startedNanos = timer.now();
             delayEndsNanos = startedNanos;
             tallies.clear();
             updateReadiness("it does not lead");
@@ -186,7 +190,7 @@ public final class PodProbes {
                     case READINESS -> tally(probe).passes;
                     case LIVENESS, PRESTOP -> true;
                 });
-        agent.application().onProbeResult(isReady, reason);
+        application.onProbeResult(isReady, reason);
     }
 
     private Optional<DeclaredProbe> pendingStartup(String container) {
@@ -194,7 +198,7 @@ public final class PodProbes {
     }
 
     private boolean isPastDelay(DeclaredProbe probe) {
-        return agent.timer.isDueElseWake(startedNanos + probe.initialDelay().toNanos());
+        return timer.isDueElseWake(startedNanos + probe.initialDelay().toNanos());
     }
 
     private Tally tally(DeclaredProbe probe) {

@@ -8,36 +8,38 @@ import java.util.Optional;
  * Lets each container's preStop hook run once for each run of the command, whether the launcher or the kubelet asks
  * first. The other one waits for its end. A standby runs no hook.
  */
-public final class PreStopHooks {
+public final class PreStopHooks extends AgentPart {
     private record Progress(long token, long beganNanos, boolean isDone) {}
 
-    private final AgentState agent;
+    private final ApplicationState application;
+    private final ReaderRegistry readers;
     private final Map<DeclaredProbe, Progress> progress = new HashMap<>();
 
-    PreStopHooks(AgentState agent) {
-        this.agent = agent;
+    PreStopHooks(AgentContext context, ApplicationState application, ReaderRegistry readers) {
+        super(context);
+        this.application = application;
+        this.readers = readers;
     }
 
     public Optional<DeclaredProbe> find(String container) {
-        return agent.settings.hooks().stream()
+        return settings.hooks().stream()
                 .filter(hook -> hook.container().equals(container))
                 .findFirst();
     }
 
     public PodProbes.Step onRequest(DeclaredProbe hook) {
-        if (isDone(hook)
-                || (agent.application().leaderToken() == 0 && !agent.readers().isLauncherStopping())) {
+        if (isDone(hook) || (application.leaderToken() == 0 && !readers.isLauncherStopping())) {
             return PodProbes.Verdict.PASS;
         }
         PodProbes.Attempt attempt =
-                new PodProbes.Attempt(hook, agent.candidacy().token());
+                new PodProbes.Attempt(hook, member.candidacy().token());
         Optional<Progress> begun = progressOf(hook);
         boolean sleeps = hook.initialDelay().isPositive();
         if (begun.isEmpty()) {
-            progress.put(hook, new Progress(attempt.token(), agent.timer.now(), false));
+            progress.put(hook, new Progress(attempt.token(), timer.now(), false));
             return sleeps ? new PodProbes.Pending() : attempt;
         }
-        return sleeps && agent.timer.since(begun.get().beganNanos).compareTo(hook.initialDelay()) >= 0
+        return sleeps && timer.since(begun.get().beganNanos).compareTo(hook.initialDelay()) >= 0
                 ? onResult(attempt, Optional.empty())
                 : new PodProbes.Pending();
     }
@@ -46,14 +48,17 @@ public final class PreStopHooks {
         progress.computeIfPresent(
                 attempt.probe(),
                 (_, one) -> one.token == attempt.token() ? new Progress(one.token, one.beganNanos, true) : one);
-        agent.timer.signalChange();
+        timer.signalChange();
         return new PodProbes.Verdict(failure);
     }
 
-    /** Whether the command has lost the lead, but works on until its hooks have ended. */
-    boolean areDelayingStop() {
-        return !agent.settings.hooks().stream().allMatch(this::isDone)
-                && agent.readers().isLauncherStopping();
+    /**
+     * The token with which the application serves; 0 if it does not. A command that has lost the lead keeps its token
+     * here until its hooks have ended, so that it keeps its traffic until then.
+     */
+    long servingToken() {
+        boolean delayStop = !settings.hooks().stream().allMatch(this::isDone) && readers.isLauncherStopping();
+        return delayStop ? member.candidacy().token() : application.leaderToken();
     }
 
     private boolean isDone(DeclaredProbe hook) {
@@ -62,6 +67,6 @@ public final class PreStopHooks {
 
     private Optional<Progress> progressOf(DeclaredProbe hook) {
         return Optional.ofNullable(progress.get(hook))
-                .filter(one -> one.token == agent.candidacy().token());
+                .filter(one -> one.token == member.candidacy().token());
     }
 }

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the readers of the local API about the member, and keeps track of what they were told. */
-public final class ReaderRegistry {
+public final class ReaderRegistry extends AgentPart {
     /** A reader whose answer is withheld must keep asking, because that makes the nodes check its pod. */
     static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -49,9 +49,11 @@ public final class ReaderRegistry {
         public static final Work UNKNOWN = new Work(Optional.empty(), false);
     }
 
-    final Lending lending;
+    private final Lending lending;
 
-    private final AgentState agent;
+    private final ApplicationState application;
+    private final LeaseRelease leaseRelease;
+    private final ApplicationPresence presence;
     private final JobLocks jobs;
 
     /** The last token whose readers have got a grace time. A reader that reconnects does not get another one. */
@@ -62,10 +64,18 @@ public final class ReaderRegistry {
     /** The latest stream of each named reader, while it is open. */
     private final Map<String, Reader> connected = new HashMap<>();
 
-    ReaderRegistry(AgentState agent) {
-        this.agent = agent;
-        this.lending = agent.factory.lending();
-        this.jobs = agent.factory.jobs(agent);
+    ReaderRegistry(
+            AgentContext context,
+            ApplicationState application,
+            LeaseRelease leaseRelease,
+            ApplicationPresence presence,
+            JobLocks jobs) {
+        super(context);
+        this.application = application;
+        this.leaseRelease = leaseRelease;
+        this.presence = presence;
+        this.jobs = jobs;
+        this.lending = factory.lending();
     }
 
     /**
@@ -79,12 +89,12 @@ public final class ReaderRegistry {
     }
 
     public Reader open(String name, OptionalLong startedNanos, Work work) {
-        agent.availability().onLeadPolled();
+        application.onLeadPolled();
         Reader reader = new Reader(name, startedNanos, work);
         if (!name.equals(Promises.UNNAMED)) {
             end(connected.put(name, reader));
-            if (agent.settings.launchers() > 0) {
-                agent.timer.signalChange();
+            if (settings.launchers() > 0) {
+                timer.signalChange();
             }
         }
         return reader;
@@ -92,49 +102,61 @@ public final class ReaderRegistry {
 
     /** Returns false if the reader still has a promise. */
     public boolean acknowledge(String name, long receipt) {
-        agent.timer.signalChange();
-        return agent.candidacy().acknowledged(name, receipt, agent.timer.now());
+        timer.signalChange();
+        return member.candidacy().acknowledged(name, receipt, timer.now());
     }
 
     /** The reader has stopped for good: ends its stream and its promise. */
     public void close(String name) {
         end(connected.remove(name));
-        agent.candidacy().closed(name);
-        agent.timer.signalChange();
+        member.candidacy().closed(name);
+        timer.signalChange();
     }
 
     /** No process is left of the command. That ends their own promises too. */
     void onApplicationEnded() {
-        agent.candidacy().applicationEnded(connected.keySet());
+        member.candidacy().applicationEnded(connected.keySet());
     }
 
-    boolean isAnyConnected() {
-        return !connected.isEmpty();
+    /** Called when the nodes have accepted the join that was requested at this time. */
+    void onAdmitted(long requestedNanos) {
+        lending.accepted(requestedNanos);
+        presence.onAdmitted();
+    }
+
+    /** Called when the nodes have bound the incarnation to one run of the pod's application. */
+    void onBoundToRun() {
+        lending.bound(timer.now());
+    }
+
+    /** Whether the application waits for the lead: it is connected, it polls, or it has ended and may come back. */
+    boolean wantLead() {
+        return !connected.isEmpty() || presence.isMissing() || application.pollsForLead();
     }
 
     /** Whether a launcher has not yet confirmed the end of a run that has lost the lead. */
     boolean isLauncherStopping() {
         return connected.values().stream()
                 .anyMatch(reader -> reader.belongsToLauncher
-                        && agent.candidacy()
-                                .toAcknowledge(reader.name, agent.timer.now())
+                        && member.candidacy()
+                                .toAcknowledge(reader.name, timer.now())
                                 .isPresent());
     }
 
     boolean hasAllLaunchers() {
-        return connected.size() >= agent.settings.launchers();
+        return connected.size() >= settings.launchers();
     }
 
     /** Whether the container of a command that runs only on the leader has just started. */
     boolean hasNewLauncher() {
-        return agent.settings.launchers() > 0
+        return settings.launchers() > 0
                 && connected.values().stream()
                         .flatMapToLong(reader -> reader.startedNanos.stream())
-                        .anyMatch(started -> agent.timer.since(started).compareTo(NEW_LAUNCHER_AGE) < 0);
+                        .anyMatch(started -> timer.since(started).compareTo(NEW_LAUNCHER_AGE) < 0);
     }
 
     Candidacy.Goodbye leaveMode(boolean applicationEnded) {
-        return agent.candidacy().goodbye(applicationEnded, connected.keySet(), agent.timer.now());
+        return member.candidacy().goodbye(applicationEnded, connected.keySet(), timer.now());
     }
 
     /** The named readers that are connected, and may use this incarnation. */
@@ -145,28 +167,24 @@ public final class ReaderRegistry {
     }
 
     private boolean isCurrent(OptionalLong startedNanos) {
-        return !agent.settings.isSidecar() || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong());
+        return !settings.isSidecar() || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong());
     }
 
     /** Whether a process must not learn the present incarnation, as defined in {@link Lending}. Also reacts to that. */
     boolean checkWithheld(OptionalLong startedNanos) {
         if (isCurrent(startedNanos)) {
-            agent.presence().onRequest();
+            presence.onRequest();
             return false;
         }
-        if (agent.snapshot().state() == MemberState.MEMBER
-                && agent.lifecycle().watch().isPresent()) {
-            agent.presence()
-                    .onRequestOfLaterProcess(startedNanos.getAsLong(), lending.isLeftToNodes(startedNanos.getAsLong()));
-        }
-        agent.timer.wakeIn(POLL_INTERVAL.toNanos());
+        presence.onRequestOfLaterProcess(startedNanos.getAsLong(), lending.isLeftToNodes(startedNanos.getAsLong()));
+        timer.wakeIn(POLL_INTERVAL.toNanos());
         return true;
     }
 
     private void end(@Nullable Reader reader) {
         if (reader != null) {
             reader.ended = true;
-            agent.timer.signalChange();
+            timer.signalChange();
         }
     }
 
@@ -212,13 +230,13 @@ public final class ReaderRegistry {
             if (ended) {
                 return Optional.empty();
             }
-            StopTime time = agent.application().stopTime();
+            StopTime time = application.stopTime();
             if (checkWithheld(startedNanos)) {
                 return Optional.of(
-                        new Answer(agent.snapshot().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
+                        new Answer(member.snapshot().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
             }
-            MemberSnapshot self = agent.snapshot();
-            agent.leaseRelease().recordPromise();
+            MemberSnapshot self = member.snapshot();
+            leaseRelease.recordPromise();
             if (self.leads() && !promiseLead()) {
                 self = self.withoutLead();
             }
@@ -229,32 +247,32 @@ public final class ReaderRegistry {
             OptionalLong killAtNanos = isLauncher ? holdForGrace(self, time) : OptionalLong.empty();
             OptionalLong receipt = name.equals(Promises.UNNAMED)
                     ? OptionalLong.empty()
-                    : agent.candidacy().toAcknowledge(name, self.atNanos());
+                    : member.candidacy().toAcknowledge(name, self.atNanos());
             return Optional.of(new Answer(self, receipt, time, killAtNanos));
         }
 
         /** Returns false if another reader has the job. */
         private boolean promiseLead() {
-            long untilNanos = agent.leaseEnd().orElseThrow();
+            long untilNanos = member.leaseEnd().orElseThrow();
             if (work.job.isPresent()) {
                 return jobs.grant(work.job.get(), name, untilNanos);
             }
-            agent.candidacy().promise(name, untilNanos, agent.timer.now());
+            member.candidacy().promise(name, untilNanos, timer.now());
             return true;
         }
 
         /** Holds a retired token for the grace time, as far as the lease reaches. */
         private void holdForWork(MemberSnapshot self) {
-            if (agent.candidacy().toAcknowledge(name, self.atNanos()).isEmpty()) {
+            if (member.candidacy().toAcknowledge(name, self.atNanos()).isEmpty()) {
                 return;
             }
             if (graceToken != self.token()) {
                 graceToken = self.token();
-                workStopsByNanos = agent.timer.after(agent.application().grace());
+                workStopsByNanos = timer.after(application.grace());
             }
-            agent.leaseEnd()
+            member.leaseEnd()
                     .ifPresent(endNanos ->
-                            agent.candidacy().prolong(name, Math.min(endNanos, workStopsByNanos), self.atNanos()));
+                            member.candidacy().prolong(name, Math.min(endNanos, workStopsByNanos), self.atNanos()));
         }
 
         private OptionalLong holdForGrace(MemberSnapshot self, StopTime time) {
@@ -262,7 +280,7 @@ public final class ReaderRegistry {
                 graceEndsNanos = OptionalLong.empty();
                 return graceEndsNanos;
             }
-            long graceNanos = agent.application().grace().toNanos();
+            long graceNanos = application.grace().toNanos();
             long lastNanos = graceEndsNanos.orElse(self.atNanos() + (graceNanos > time.nanos() ? graceNanos : 0));
             graceEndsNanos = OptionalLong.of(lastNanos);
             return lastNanos - self.atNanos() <= 0
@@ -274,14 +292,14 @@ public final class ReaderRegistry {
 
         /** Holds the lead for a reader that is still stopping. Returns until when; empty if that is too late. */
         private Optional<Long> prolong() {
-            return agent.leaseEnd()
-                    .filter(endNanos -> !ended && agent.candidacy().prolong(name, endNanos, agent.timer.now()));
+            return member.leaseEnd()
+                    .filter(endNanos -> !ended && member.candidacy().prolong(name, endNanos, timer.now()));
         }
 
         /** The connection is over. The reader keeps its promise, because it may still be running. */
         public void onDisconnected() {
             if (connected.remove(name, this)) {
-                agent.presence().onStreamEnded();
+                presence.onStreamEnded();
             }
             end(this);
         }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /** Repeats a request until its effect shows, whatever a node answers. A different request does not wait for a pause. */
 public final class RequestRetrier<T> {
@@ -17,7 +18,9 @@ public final class RequestRetrier<T> {
 
     private static final int MAX_DOUBLINGS = 2;
 
-    private final AgentState agent;
+    private final WakeupTimer timer;
+    private final AgentLog log;
+    private final Supplier<Optional<Long>> watchedIncarnation;
     private final Supplier<Optional<T>> wanted;
     private final RequestSlot slot;
     private final Backoff backoff;
@@ -26,11 +29,18 @@ public final class RequestRetrier<T> {
     private long sentNanos;
     private int timeouts;
 
-    RequestRetrier(AgentState agent, Supplier<Optional<T>> wanted) {
-        this.agent = agent;
+    RequestRetrier(
+            WakeupTimer timer,
+            AgentLog log,
+            RandomGenerator random,
+            Supplier<Optional<Long>> watchedIncarnation,
+            Supplier<Optional<T>> wanted) {
+        this.timer = timer;
+        this.log = log;
+        this.watchedIncarnation = watchedIncarnation;
         this.wanted = wanted;
-        this.slot = new RequestSlot(agent.timer);
-        this.backoff = Backoff.forRequests(agent.factory.random());
+        this.slot = new RequestSlot(timer);
+        this.backoff = Backoff.forRequests(random);
     }
 
     /** What to send now. Report the result to {@link #onResponse}. */
@@ -38,9 +48,9 @@ public final class RequestRetrier<T> {
         if (slot.isInFlight()) {
             return Optional.empty();
         }
-        Optional<Request<T>> request = agent.lifecycle()
-                .watch()
-                .flatMap(watch -> wanted.get().map(content -> new Request<>(watch.incarnation, content)));
+        Optional<Request<T>> request = watchedIncarnation
+                .get()
+                .flatMap(incarnation -> wanted.get().map(content -> new Request<>(incarnation, content)));
         if (!request.equals(last)) {
             last = request;
             failed = false;
@@ -48,7 +58,7 @@ public final class RequestRetrier<T> {
             backoff.reset();
             slot.cancel();
         }
-        sentNanos = agent.timer.now();
+        sentNanos = timer.now();
         return slot.isFree() ? slot.acquire(request) : Optional.empty();
     }
 
@@ -72,13 +82,13 @@ public final class RequestRetrier<T> {
 
     /** @param failure empty if a node has taken the request */
     public void onResponse(Optional<String> failure) {
-        boolean _ = slot.release();
+        slot.release();
         failed = failure.isPresent();
         // a socket's timer may end a little early
-        boolean timedOut = agent.timer.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0;
+        boolean timedOut = timer.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0;
         timeouts = failed ? timeouts + (timedOut ? 1 : 0) : 0;
-        if (agent.lifecycle().watch().isPresent()) {
-            failure.ifPresent(agent.log::warnThrottled);
+        if (watchedIncarnation.get().isPresent()) {
+            failure.ifPresent(log::warnThrottled);
         }
         slot.delayNext(failure.isPresent() ? backoff.next() : MAX_DELAY);
     }

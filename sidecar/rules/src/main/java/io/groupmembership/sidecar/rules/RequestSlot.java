@@ -51,12 +51,11 @@ public final class RequestSlot {
         delayNext(Duration.ZERO);
     }
 
-    /** Returns whether the call was cancelled. */
-    boolean release() {
+    /** Frees the slot when the request has ended. {@link #isCancelled} still describes that request afterwards. */
+    void release() {
         inFlight = false;
         abort = () -> {};
         timer.signalChange();
-        return cancelled;
     }
 
     void delayNext(Duration time) {

@@ -6,8 +6,9 @@ import io.groupmembership.protocol.lease.Candidacy;
  * Whether a pod's release is known to work, so that Kubernetes may count the pod as ready. It is, once the pod has led
  * and been ready for the trial's time without a break, and its liveness probes pass, or once the operator says that another pod of the release has.
  */
-public final class RolloutTrial {
-    private final AgentState agent;
+public final class RolloutTrial extends AgentPart {
+    private final ApplicationState application;
+    private final PodProbes probes;
     private boolean passed;
 
     /** The run that works, and since when; 0 if none does. */
@@ -15,9 +16,11 @@ public final class RolloutTrial {
 
     private long sinceNanos;
 
-    RolloutTrial(AgentState agent) {
-        this.agent = agent;
-        this.passed = agent.settings.trial().isEmpty();
+    RolloutTrial(AgentContext context, ApplicationState application, PodProbes probes) {
+        super(context);
+        this.application = application;
+        this.probes = probes;
+        this.passed = settings.trial().isEmpty();
     }
 
     public void onPassedElsewhere() {
@@ -29,17 +32,16 @@ public final class RolloutTrial {
         if (passed) {
             return true;
         }
-        boolean works = agent.settings.role() == Candidacy.Role.UNCHECKED
-                || agent.application().isPassing();
-        long working = works ? agent.application().leaderToken() : 0;
+        boolean works = settings.role() == Candidacy.Role.UNCHECKED || application.isPassing();
+        long working = works ? application.leaderToken() : 0;
         if (working != token) {
             token = working;
-            sinceNanos = agent.timer.now();
+            sinceNanos = timer.now();
         }
         passed = token != 0
-                && agent.probes().areLive()
-                && agent.timer.isDueElseWake(
-                        sinceNanos + agent.settings.trial().orElseThrow().toNanos());
+                && probes.areLive()
+                && timer.isDueElseWake(
+                        sinceNanos + settings.trial().orElseThrow().toNanos());
         return passed;
     }
 }

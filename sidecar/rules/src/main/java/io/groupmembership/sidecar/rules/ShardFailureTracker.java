@@ -32,16 +32,16 @@ final class ShardFailureTracker {
         }
     }
 
-    private final AgentState agent;
+    private final WakeupTimer timer;
     private final BooleanSupplier avoidsFailing;
     private final Map<Integer, FailureHistory> histories = new TreeMap<>();
     private OptionalLong avoidanceEndsNanos = OptionalLong.empty();
     private int avoidances;
     private int count;
 
-    ShardFailureTracker(AgentState agent, BooleanSupplier avoidsFailing) {
+    ShardFailureTracker(WakeupTimer timer, BooleanSupplier avoidsFailing) {
+        this.timer = timer;
         this.avoidsFailing = avoidsFailing;
-        this.agent = agent;
     }
 
     /** Returns the pause. */
@@ -49,7 +49,7 @@ final class ShardFailureTracker {
         FailureHistory before = histories.getOrDefault(shard, new FailureHistory(0, 0, 0, 0));
         Duration delay = doubled(Duration.ofSeconds(1), before.earlyEnds, STABLE_RUN_TIME);
         int errors = exitCode == 0 ? 0 : before.errors + 1;
-        histories.put(shard, new FailureHistory(before.earlyEnds + 1, errors, exitCode, agent.timer.after(delay)));
+        histories.put(shard, new FailureHistory(before.earlyEnds + 1, errors, exitCode, timer.after(delay)));
         return delay;
     }
 
@@ -59,11 +59,11 @@ final class ShardFailureTracker {
 
     boolean mayStart(int shard) {
         FailureHistory history = histories.get(shard);
-        return history == null || agent.timer.isDueElseWake(history.delayEndsNanos);
+        return history == null || timer.isDueElseWake(history.delayEndsNanos);
     }
 
     void onRunning(int shard, long startedNanos) {
-        if (histories.containsKey(shard) && agent.timer.isDueElseWake(startedNanos + STABLE_RUN_TIME.toNanos())) {
+        if (histories.containsKey(shard) && timer.isDueElseWake(startedNanos + STABLE_RUN_TIME.toNanos())) {
             histories.remove(shard);
         }
     }
@@ -105,9 +105,8 @@ final class ShardFailureTracker {
     /** Begins one if there is none. Only the agent's restart makes it short again. */
     private boolean pollAvoidanceEnd() {
         if (avoidanceEndsNanos.isEmpty()) {
-            avoidanceEndsNanos =
-                    OptionalLong.of(agent.timer.after(doubled(MIN_AVOIDANCE, avoidances++, MAX_AVOIDANCE)));
+            avoidanceEndsNanos = OptionalLong.of(timer.after(doubled(MIN_AVOIDANCE, avoidances++, MAX_AVOIDANCE)));
         }
-        return agent.timer.isDueElseWake(avoidanceEndsNanos.getAsLong());
+        return timer.isDueElseWake(avoidanceEndsNanos.getAsLong());
     }
 }

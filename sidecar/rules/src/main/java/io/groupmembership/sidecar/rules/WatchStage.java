@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps its position while the agent repeats its join, so that it misses no change.
  */
-public final class WatchStage implements MemberLifecycle.Stage {
+public final class WatchStage extends AgentPart implements MemberLifecycle.Stage {
 
     private static final Duration STABLE_STREAM_TIME = Duration.ofSeconds(5);
     private static final int MAX_DOUBTS = 3;
@@ -41,11 +41,13 @@ public final class WatchStage implements MemberLifecycle.Stage {
     }
 
     final long incarnation;
-    final StreamLag lag;
+    private final StreamLag lag;
 
-    private final AgentState agent;
-    private final Backoff backoff;
+    private final MemberLifecycle lifecycle;
+    private final MemberShards shards;
     private final StreamSuspension suspension;
+    private final Backoff backoff;
+
     private long knownView;
     private boolean fullViewNeeded;
     private long openedNanos;
@@ -64,15 +66,22 @@ public final class WatchStage implements MemberLifecycle.Stage {
     private int doubts;
 
     /** @param isFirstView whether the member joined in this view, and not in an earlier one */
-    WatchStage(AgentState agent, long incarnation, long view, boolean isFirstView) {
-        this.agent = agent;
-        this.incarnation = incarnation;
-        lag = agent.factory.streamLag(agent.timer.now());
-        backoff = Backoff.forRequests(agent.factory.random());
-        suspension = agent.factory.streamSuspension();
-        knownView = Math.max(0, view - 1);
-        connectingUntilNanos = agent.timer.now();
-        connectedUntilNanos = agent.timer.now();
+    WatchStage(
+            AgentContext context,
+            MemberLifecycle lifecycle,
+            MemberShards shards,
+            StreamSuspension suspension,
+            boolean isFirstView) {
+        super(context);
+        this.lifecycle = lifecycle;
+        this.shards = shards;
+        this.suspension = suspension;
+        incarnation = member.snapshot().incarnation();
+        lag = factory.streamLag(timer.now());
+        backoff = Backoff.forRequests(factory.random());
+        knownView = Math.max(0, member.snapshot().view() - 1);
+        connectingUntilNanos = timer.now();
+        connectedUntilNanos = timer.now();
         // otherwise the stream could begin after a change of this member
         fullViewNeeded = !isFirstView;
     }
@@ -85,41 +94,40 @@ public final class WatchStage implements MemberLifecycle.Stage {
 
     @Override
     public Optional<LifecycleAction> next() {
-        openedNanos = agent.timer.now();
+        openedNanos = timer.now();
         progressNanos = openedNanos;
         lag.progressed(openedNanos);
         // from now on, there is a time to move it
-        agent.timer.signalChange();
+        timer.signalChange();
         // an older node must send at least one event, which shows what kind of stream it is
         long after = streamKind == StreamKind.OWN_STATE ? knownView - 1 : knownView;
         // a job is skipped if another member has led since its join, which only the views in between show
-        Optional<UUID> instance = Optional.of(agent.snapshot().instance()).filter(_ -> !agent.settings.skips());
+        Optional<UUID> instance = Optional.of(member.snapshot().instance()).filter(_ -> !settings.skips());
         return Optional.of(new LifecycleAction.Watch(
                 this, incarnation, instance, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(after)));
     }
 
     void onTick() {
-        if (!agent.lifecycle().slot().isInFlight() || suspension.isSuspended()) {
+        if (!lifecycle.slot().isInFlight() || suspension.isSuspended()) {
             return;
         }
         if (nanosUntilMove() <= 0) {
             if (lag.isBehind()) {
-                agent.log.warnThrottled("the event stream is behind the heartbeats, trying another node");
+                log.warnThrottled("the event stream is behind the heartbeats, trying another node");
             }
-            lag.moved(agent.timer.now());
-            agent.lifecycle().slot().cancel();
+            lag.moved(timer.now());
+            lifecycle.slot().cancel();
         }
-        agent.timer.wakeIn(nanosUntilMove());
+        timer.wakeIn(nanosUntilMove());
     }
 
     private long nanosUntilMove() {
-        long nanos = lag.leftNanos(agent.timer.now());
+        long nanos = lag.leftNanos(timer.now());
         return isIdle()
                 ? Math.max(
                         nanos,
-                        agent.factory
-                                .idleStreamTimeout()
-                                .minus(agent.timer.since(openedNanos))
+                        factory.idleStreamTimeout()
+                                .minus(timer.since(openedNanos))
                                 .toNanos())
                 : nanos;
     }
@@ -140,9 +148,9 @@ public final class WatchStage implements MemberLifecycle.Stage {
 
     /** Ends the wait for the next stream. */
     void skipBackoff() {
-        if (agent.lifecycle().isIn(this)) {
+        if (lifecycle.isIn(this)) {
             backoff.reset();
-            agent.lifecycle().slot().delayNext(Duration.ZERO);
+            lifecycle.slot().delayNext(Duration.ZERO);
         }
     }
 
@@ -158,12 +166,12 @@ public final class WatchStage implements MemberLifecycle.Stage {
 
     /** Whether the agent would soon hear of work that the nodes give it. */
     boolean isConnected() {
-        return suspension.isSuspended() || connectedUntilNanos - agent.timer.now() > 0;
+        return suspension.isSuspended() || connectedUntilNanos - timer.now() > 0;
     }
 
     /** Whether the stream has only just been resumed, and has brought nothing yet. */
     boolean isConnecting() {
-        return !isConnected() && connectingUntilNanos - agent.timer.now() > 0;
+        return !isConnected() && connectingUntilNanos - timer.now() > 0;
     }
 
     /** The member may get work, so it must not wait for a stream as an idle member does. */
@@ -175,41 +183,38 @@ public final class WatchStage implements MemberLifecycle.Stage {
     /** Resumes a suspended stream at once, or keeps an open one for a while. */
     void needStream(boolean remainsIdle) {
         // the present attempt may be waiting behind other idle members
-        boolean replacesAttempt =
-                staysIdle && !remainsIdle && !isCurrent() && agent.lifecycle().isIn(this);
+        boolean replacesAttempt = staysIdle && !remainsIdle && !isCurrent() && lifecycle.isIn(this);
         if (replacesAttempt) {
-            agent.lifecycle().slot().cancel();
+            lifecycle.slot().cancel();
         }
         staysIdle = remainsIdle;
         if (replacesAttempt || suspension.isSuspended()) {
-            connectedUntilNanos = agent.timer.now();
-            connectingUntilNanos = agent.timer.after(RESUME_TIME);
-            lag.expectEvent(agent.timer.now());
+            connectedUntilNanos = timer.now();
+            connectingUntilNanos = timer.after(RESUME_TIME);
+            lag.expectEvent(timer.now());
             skipBackoff();
-            agent.timer.signalChange();
+            timer.signalChange();
         }
-        suspension.resume(agent.timer.now());
+        suspension.resume(timer.now());
     }
 
     /** Suspends or resumes the stream. */
     void onPing(long fingerprint, long intervalNanos, DatagramPath path) {
-        boolean udpWorks = suspension.recordPingPath(path, intervalNanos, agent.timer.now());
-        if (!udpWorks || !suspension.matches(fingerprint) || agent.shards().wasRequested()) {
-            needStream(expectsNoWork()
-                    && fingerprint != OwnState.NEEDS_STREAM
-                    && !agent.shards().wasRequested());
+        boolean udpWorks = suspension.recordPingPath(path, intervalNanos, timer.now());
+        if (!udpWorks || !suspension.matches(fingerprint) || shards.wasRequested()) {
+            needStream(expectsNoWork() && fingerprint != OwnState.NEEDS_STREAM && !shards.wasRequested());
             return;
         }
-        if (!agent.lifecycle().isIn(this) || agent.lifecycle().isStopping()) {
+        if (!lifecycle.isIn(this) || lifecycle.isStopping()) {
             return;
         }
         if (isCurrent) {
-            suspension.suspendIfQuiet(intervalNanos, agent.timer.now());
+            suspension.suspendIfQuiet(intervalNanos, timer.now());
         }
         if (suspension.isSuspended()) {
             doubts = 0;
             isCurrent = false;
-            agent.lifecycle().disconnectFor(suspension.delayAfterPing(intervalNanos));
+            lifecycle.disconnectFor(suspension.delayAfterPing(intervalNanos));
         }
     }
 
@@ -217,17 +222,17 @@ public final class WatchStage implements MemberLifecycle.Stage {
         // a stream of the whole group has rare keep-alives, and the caller ends it if they stay out
         Duration quiet =
                 streamKind == StreamKind.OWN_STATE ? Duration.ofNanos(OwnState.REPEAT_NANOS) : Duration.ofMinutes(1);
-        connectedUntilNanos = agent.timer.after(quiet.plus(RECONNECT_TIME));
+        connectedUntilNanos = timer.after(quiet.plus(RECONNECT_TIME));
     }
 
     private void markFailing() {
-        connectedUntilNanos = Math.min(connectedUntilNanos, agent.timer.after(RECONNECT_TIME));
+        connectedUntilNanos = Math.min(connectedUntilNanos, timer.after(RECONNECT_TIME));
     }
 
     /** The parameters are explained at {@link StreamLag}. */
     void onHeartbeat(long view, long position, long intervalNanos) {
         boolean wasIdle = isIdle();
-        lag.heardOf(view, position, intervalNanos, agent.timer.now());
+        lag.heardOf(view, position, intervalNanos, timer.now());
         if (wasIdle && !isIdle()) {
             skipBackoff();
         }
@@ -236,9 +241,13 @@ public final class WatchStage implements MemberLifecycle.Stage {
         }
     }
 
+    void onLeaseGranted(long endsNanos) {
+        lag.leaseEndsAt(endsNanos, timer.now());
+    }
+
     /** The stream has brought some bytes. */
     public void onProgress() {
-        progressNanos = agent.timer.now();
+        progressNanos = timer.now();
         lag.progressed(progressNanos);
         if (!lag.isBehind()) {
             markConnected();
@@ -247,10 +256,10 @@ public final class WatchStage implements MemberLifecycle.Stage {
 
     /** Returns whether to read on. */
     public boolean onEvent(GroupEvent event) {
-        if (!agent.lifecycle().isIn(this)) {
+        if (!lifecycle.isIn(this)) {
             return false;
         }
-        if (suspension.isSuspended() && agent.lifecycle().slot().isCancelled()) {
+        if (suspension.isSuspended() && lifecycle.slot().isCancelled()) {
             return false;
         }
         PresenceDecision decision = PresenceDecision.of(event, incarnation, knownView);
@@ -259,7 +268,7 @@ public final class WatchStage implements MemberLifecycle.Stage {
                     event.entry() == null
                             ? OwnState.NEEDS_STREAM
                             : event.entry().fingerprint(),
-                    agent.timer.now());
+                    timer.now());
         }
 
         switch (decision) {
@@ -267,16 +276,14 @@ public final class WatchStage implements MemberLifecycle.Stage {
                 knownView = present.view();
                 fullViewNeeded = false;
                 onUpToDate(event.shards());
-                if (event.boundToRun()) {
-                    agent.readers().lending.bound(agent.timer.now());
-                }
-                agent.onView(knownView, agent.settings.memberId().equals(present.leader()), event.entry());
+                lifecycle.onView(event, settings.memberId().equals(present.leader()));
             }
             case PresenceDecision.Known _ -> onUpToDate(event.shards());
             case PresenceDecision.Gone gone -> {
-                Optional.ofNullable(event.entry()).ifPresent(agent::onLastEntry);
+                // the agent may not have heard of the member's last entry
+                Optional.ofNullable(event.entry()).ifPresent(last -> member.onListed(last.drained()));
                 staysIdle = suspension.isIdle();
-                agent.lifecycle().onRemoved(gone.view(), gone.reason());
+                lifecycle.onRemoved(gone.view(), gone.reason());
             }
             case PresenceDecision.Gap _ -> fullViewNeeded = true;
             case PresenceDecision.Outdated _ -> doubts++;
@@ -284,18 +291,18 @@ public final class WatchStage implements MemberLifecycle.Stage {
         return decision instanceof PresenceDecision.Present || decision instanceof PresenceDecision.Known;
     }
 
-    private void onUpToDate(@Nullable ShardList shards) {
+    private void onUpToDate(@Nullable ShardList list) {
         doubts = 0;
         isCurrent = true;
         staysIdle = false;
-        streamKind = shards == null ? StreamKind.WHOLE_GROUP : StreamKind.OWN_STATE;
-        lag.reached(knownView, shards == null ? 0 : shards.position());
+        streamKind = list == null ? StreamKind.WHOLE_GROUP : StreamKind.OWN_STATE;
+        lag.reached(knownView, list == null ? 0 : list.position());
         markConnected();
-        if (shards != null) {
-            agent.shards().slot().cancel();
-            agent.shards().onList(shards);
+        if (list != null) {
+            shards.slot().cancel();
+            shards.onList(list);
         }
-        agent.timer.signalChange();
+        timer.signalChange();
     }
 
     /**
@@ -304,11 +311,12 @@ public final class WatchStage implements MemberLifecycle.Stage {
      * @param status of the response; 0 if there was none
      */
     public boolean onStreamEnded(int status, Optional<String> failure) {
-        RequestSlot slot = agent.lifecycle().slot();
-        boolean cancelled = slot.release();
+        RequestSlot slot = lifecycle.slot();
+        slot.release();
+        boolean cancelled = slot.isCancelled();
         isCurrent = false;
         markFailing();
-        if (!agent.lifecycle().isIn(this) || agent.lifecycle().isStopping()) {
+        if (!lifecycle.isIn(this) || lifecycle.isStopping()) {
             return false;
         }
         if (suspension.isSuspended() && cancelled) {
@@ -318,17 +326,17 @@ public final class WatchStage implements MemberLifecycle.Stage {
             String what = suspension.isSuspended()
                     ? "no heartbeats arrive, and a node can't say why: "
                     : "the event stream broke, resuming it: ";
-            failure.ifPresent(reason -> agent.log.warnThrottled(what + reason));
+            failure.ifPresent(reason -> log.warnThrottled(what + reason));
         }
         // a group that does not exist has no members, and a pod may read its group only while it is a member; but this
         // node may lag behind
         doubts += status == 404 || status == 403 ? 1 : 0;
         if (doubts >= MAX_DOUBTS) {
-            agent.lifecycle().verifyMembership();
+            lifecycle.verifyMembership();
             return false;
         }
         if (suspension.isSuspended() && doubts == 0) {
-            slot.delayNext(suspension.delayAfterFailure(status == 0 ? agent.settings.nodeCount() : 1));
+            slot.delayNext(suspension.delayAfterFailure(status == 0 ? settings.nodeCount() : 1));
             return true;
         }
         // neither a timeout nor a stream that ends after its first event is a success

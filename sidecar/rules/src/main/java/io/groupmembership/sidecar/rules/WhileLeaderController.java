@@ -20,17 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class WhileLeaderController extends CommandController {
     private static final Duration LEAD_TIMEOUT = Duration.ofSeconds(30);
 
-    /**
-     * @param stopTime between SIGTERM and SIGKILL, unless the group's policy leaves less
-     * @param isStopTimeGiven whether the user has chosen it
-     * @param orSkip whether to run once, and only if the member leads at once
-     * @param hold how long to keep the lead at least, from the command's start
-     */
-    public record Options(Duration stopTime, boolean isStopTimeGiven, boolean orSkip, Duration hold) {}
-
     private record Term(CommandRun run, long token) {}
 
-    private final Options options;
+    private final ReaderRegistry readers;
+    private final WhileLeaderOptions options;
     private final long leadDeadlineNanos;
     private @Nullable Term term;
     private boolean stopRequested;
@@ -40,10 +33,16 @@ public final class WhileLeaderController extends CommandController {
 
     private long holdEndsNanos;
 
-    WhileLeaderController(AgentState agent, Options options) {
-        super(agent);
-        this.options = options;
-        leadDeadlineNanos = agent.timer.after(LEAD_TIMEOUT);
+    WhileLeaderController(
+            AgentContext context,
+            ApplicationState application,
+            GracefulShutdown shutdown,
+            MemberLifecycle lifecycle,
+            ReaderRegistry readers) {
+        super(context, application, shutdown, lifecycle);
+        this.readers = readers;
+        options = settings.whileLeader().orElseThrow();
+        leadDeadlineNanos = timer.after(LEAD_TIMEOUT);
     }
 
     @Override
@@ -52,27 +51,27 @@ public final class WhileLeaderController extends CommandController {
             supervise(term);
         } else if (finished.isPresent()) {
             // stays the leader, so that a machine whose clock is late skips the job
-            if (endRequest.isPresent() || agent.timer.isDueElseWake(holdEndsNanos)) {
+            if (endRequest.isPresent() || timer.isDueElseWake(holdEndsNanos)) {
                 finish(finished.getAsInt());
             }
-        } else if (!finishStandbyIfDue() && agent.snapshot().leads() && hasTimeToRun()) {
+        } else if (!finishStandbyIfDue() && member.snapshot().leads() && hasTimeToRun()) {
             return begin();
         }
         return Optional.empty();
     }
 
     private boolean finishStandbyIfDue() {
-        Optional<String> refusal = agent.application().refusal();
+        Optional<String> refusal = application.refusal();
         if (endRequest.isPresent()) {
             finish(endRequest.getAsInt());
         } else if (refusal.isPresent()) {
             finish(ExitCode.USAGE, refusal.get());
-        } else if (options.orSkip && agent.application().wasPassedOver()) {
+        } else if (options.orSkip() && application.wasPassedOver()) {
             finish(ExitCode.SKIPPED, "skipping the command, because another member leads");
-        } else if (options.orSkip && agent.timer.isDueElseWake(leadDeadlineNanos)) {
+        } else if (options.orSkip() && timer.isDueElseWake(leadDeadlineNanos)) {
             finish(
                     ExitCode.REFUSED,
-                    "the command has not run: the nodes have not confirmed " + agent.settings.memberName() + " within "
+                    "the command has not run: the nodes have not confirmed " + settings.memberName() + " within "
                             + LEAD_TIMEOUT.toSeconds() + " s");
         } else {
             return false;
@@ -81,18 +80,15 @@ public final class WhileLeaderController extends CommandController {
     }
 
     private void finish(int code, String reason) {
-        agent.log.warn(reason);
+        log.warn(reason);
         finish(code);
     }
 
     private Optional<Instruction> begin() {
-        MemberSnapshot lead = agent.snapshot();
-        agent.candidacy().commandRuns(true);
-        CommandRun run = new CommandRun(
-                agent,
-                "token " + lead.token(),
-                lead.incarnation(),
-                agent.leaseEnd().orElseThrow());
+        MemberSnapshot lead = member.snapshot();
+        member.candidacy().commandRuns(true);
+        CommandRun run = newRun(
+                "token " + lead.token(), lead.incarnation(), member.leaseEnd().orElseThrow());
         term = new Term(run, lead.token());
         return start(run, Map.of("GM_FENCING_TOKEN", Long.toString(lead.token())));
     }
@@ -100,24 +96,24 @@ public final class WhileLeaderController extends CommandController {
     private void supervise(Term present) {
         CommandRun run = present.run;
         enforceLease();
-        MemberSnapshot self = agent.snapshot();
+        MemberSnapshot self = member.snapshot();
         boolean leads = self.leads() && self.token() == present.token;
         if (leads) {
-            run.extend(agent.leaseEnd().orElseThrow());
+            run.extend(member.leaseEnd().orElseThrow());
         }
         if (!run.isStopped() && (run.isOver() || !leads || abandoned || stopRequested)) {
             boolean isPlanned = !abandoned && (stopRequested || !run.isOver());
-            run.stop(isPlanned ? agent.application().grace() : Duration.ZERO);
+            run.stop(isPlanned ? application.grace() : Duration.ZERO);
             if (leads && run.hasExitedByItself()) {
-                agent.application().onCommandFinished();
+                application.onCommandFinished();
             } else {
-                agent.application().resign(present.token, Duration.ZERO);
+                application.resign(present.token, Duration.ZERO);
             }
         }
         if (!leads
                 && run.incarnation == self.incarnation()
-                && !agent.candidacy().isVoid()) {
-            agent.leaseEnd().ifPresent(run::extend);
+                && !member.candidacy().isVoid()) {
+            member.leaseEnd().ifPresent(run::extend);
         }
     }
 
@@ -125,8 +121,8 @@ public final class WhileLeaderController extends CommandController {
     void onStartFailed(CommandRun run, Optional<String> failure) {
         super.onStartFailed(run, failure);
         term = null;
-        agent.candidacy().commandRuns(false);
-        agent.timer.signalChange();
+        member.candidacy().commandRuns(false);
+        timer.signalChange();
     }
 
     @Override
@@ -136,13 +132,13 @@ public final class WhileLeaderController extends CommandController {
             finish(ExitCode.REFUSED);
             return;
         }
-        agent.candidacy().commandRuns(false);
-        agent.readers().onApplicationEnded();
+        member.candidacy().commandRuns(false);
+        readers.onApplicationEnded();
         if (run.hasExitedByItself() || endRequest.isPresent()) {
             recordResult(run, end.exitCode());
             finished = OptionalInt.of(end.exitCode());
-            holdEndsNanos = run.startedNanos + options.hold.toNanos();
-        } else if (options.orSkip) {
+            holdEndsNanos = run.startedNanos + options.hold().toNanos();
+        } else if (options.orSkip()) {
             recordResult(run, end.exitCode());
             finish(ExitCode.TAKEN_AWAY, "the command was stopped before it had finished");
         }
@@ -151,11 +147,11 @@ public final class WhileLeaderController extends CommandController {
     @Override
     void handle(Signal signal) {
         // many programs reload their settings at SIGHUP, and a reload of all members must not end the standbys
-        boolean ends = signal.asksToEnd() && (signal != Signal.HUP || (term == null && options.orSkip));
+        boolean ends = signal.asksToEnd() && (signal != Signal.HUP || (term == null && options.orSkip()));
         if (ends) {
             endRequest = OptionalInt.of(signal.exitCode);
         }
-        StopMethod method = agent.settings.stop();
+        StopMethod method = settings.stop();
         // the command may never end by a signal alone, or must end within the grace time
         if (ends && (method.command().isPresent() || method.grace().isPositive())) {
             stopRequested = true;

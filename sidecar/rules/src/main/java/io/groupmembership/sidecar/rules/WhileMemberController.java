@@ -17,8 +17,6 @@ import java.util.OptionalInt;
  * </ul>
  */
 final class WhileMemberController extends CommandController {
-    /** The time between asking the command to end and killing it. */
-    static final Duration STOP_TIME = Duration.ofSeconds(10);
 
     private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
 
@@ -29,8 +27,9 @@ final class WhileMemberController extends CommandController {
     private boolean fenceSignalled;
     private long fencedIncarnation;
 
-    WhileMemberController(AgentState agent) {
-        super(agent);
+    WhileMemberController(
+            AgentContext context, ApplicationState application, GracefulShutdown shutdown, MemberLifecycle lifecycle) {
+        super(context, application, shutdown, lifecycle);
     }
 
     @Override
@@ -38,26 +37,25 @@ final class WhileMemberController extends CommandController {
         if (runs.isEmpty() && endRequest.isPresent()) {
             return super.reconcile();
         }
-        for (AgentState.Change change : agent.changesAfter(seenChange)) {
+        for (LocalMember.Change change : member.changesAfter(seenChange)) {
             seenChange = change.number();
             if (!runs.isEmpty()) {
                 onStateChange(runs.getFirst(), change);
             } else if (change.state() == MemberState.MEMBER) {
                 hasStarted = true;
-                return start(
-                        new CommandRun(agent, "", change.incarnation(), agent.timer.now() + FOREVER_NANOS), Map.of());
+                return start(newRun("", change.incarnation(), timer.now() + FOREVER_NANOS), Map.of());
             }
         }
         runs.forEach(this::checkExit);
         return Optional.empty();
     }
 
-    private void onStateChange(CommandRun run, AgentState.Change change) {
+    private void onStateChange(CommandRun run, LocalMember.Change change) {
         boolean isFenced = change.state() == MemberState.FENCED;
-        if (isFenced && agent.settings.onFence() == FenceAction.SIGNAL) {
+        if (isFenced && settings.onFence() == FenceAction.SIGNAL) {
             fenceSignalled = true;
             run.launcher().send(Signal.USR1);
-        } else if (isFenced && agent.settings.onFence() == FenceAction.STOP && !run.isOver()) {
+        } else if (isFenced && settings.onFence() == FenceAction.STOP && !run.isOver()) {
             fencedIncarnation = change.incarnation();
             run.stop(Duration.ZERO);
         } else if (change.state() == MemberState.MEMBER && fenceSignalled) {
@@ -85,7 +83,7 @@ final class WhileMemberController extends CommandController {
     void onRunEnded(CommandRun run, CommandRun.End end) {
         recordResult(run, end.exitCode());
         if (fencedIncarnation != 0) {
-            agent.log.warn("the lease of " + agent.settings.memberName() + " incarnation " + fencedIncarnation
+            log.warn("the lease of " + settings.memberName() + " incarnation " + fencedIncarnation
                     + " has run out, so its command was stopped");
         }
         finish(fencedIncarnation != 0 ? ExitCode.TAKEN_AWAY : end.exitCode());
@@ -109,7 +107,7 @@ final class WhileMemberController extends CommandController {
 
     /** Before its start, any reader is somebody else. */
     @Override
-    boolean haveEnded() {
+    public boolean haveEnded() {
         return hasStarted && super.haveEnded();
     }
 }

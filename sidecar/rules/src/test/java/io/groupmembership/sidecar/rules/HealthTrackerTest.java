@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HealthTrackerTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private record Timing(Duration interval, int failures, Duration start) implements HealthTracker.Timing {}
+    private record Timing(Duration interval, int failures, Duration start) implements HealthCheckTiming {}
 
     private final HealthTracker health = new HealthTracker(new Timing(SECOND, 3, Duration.ofSeconds(5)));
     private long nowNanos;
