@@ -7,9 +7,9 @@ import io.groupmembership.sidecar.member.AsyncLineWriter;
 import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.WorkerThread;
-import io.groupmembership.sidecar.rules.CommandController;
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.command.CommandController;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.output.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -9,7 +9,7 @@ import io.groupmembership.sidecar.heartbeat.HeartbeatResponder;
 import io.groupmembership.sidecar.heartbeat.HttpProbes;
 import io.groupmembership.sidecar.member.AddressSelector;
 import io.groupmembership.sidecar.member.ErrorLog;
-import io.groupmembership.sidecar.rules.AnnouncedAddresses;
+import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.groupmembership.sidecar;
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.sidecar.cluster.ProbeJson;
-import io.groupmembership.sidecar.rules.DeclaredProbe;
+import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

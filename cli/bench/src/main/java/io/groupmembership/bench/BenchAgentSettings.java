@@ -1,11 +1,11 @@
 package io.groupmembership.bench;
 
 import io.groupmembership.protocol.HeartbeatMode;
-import io.groupmembership.sidecar.rules.AgentSettings;
-import io.groupmembership.sidecar.rules.FenceAction;
-import io.groupmembership.sidecar.rules.HealthCheckTiming;
-import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderOptions;
+import io.groupmembership.sidecar.rules.settings.AgentSettings;
+import io.groupmembership.sidecar.rules.settings.FenceAction;
+import io.groupmembership.sidecar.rules.settings.HealthCheckTiming;
+import io.groupmembership.sidecar.rules.settings.StopMethod;
+import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.check;
 
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.sidecar.rules.HealthCheckTiming;
+import io.groupmembership.sidecar.rules.settings.HealthCheckTiming;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

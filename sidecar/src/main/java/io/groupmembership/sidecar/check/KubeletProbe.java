@@ -4,7 +4,7 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.NodeTransport;
-import io.groupmembership.sidecar.rules.DeclaredProbe;
+import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.CertificateException;

@@ -9,7 +9,7 @@ import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.ChildProcesses;
 import io.groupmembership.sidecar.member.ErrorLog;
-import io.groupmembership.sidecar.rules.ExitCode;
+import io.groupmembership.sidecar.rules.output.ExitCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

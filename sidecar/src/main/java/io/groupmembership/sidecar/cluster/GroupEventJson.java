@@ -3,7 +3,7 @@ package io.groupmembership.sidecar.cluster;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.groupmembership.protocol.PodRun;
-import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;

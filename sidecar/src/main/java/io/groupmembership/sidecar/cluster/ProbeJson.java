@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.cluster;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.groupmembership.sidecar.rules.DeclaredProbe;
+import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -7,7 +7,7 @@ import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.rules.MemberShards;
+import io.groupmembership.sidecar.rules.shard.MemberShards;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

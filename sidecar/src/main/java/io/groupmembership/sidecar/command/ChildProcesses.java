@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.settings.StopMethod;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

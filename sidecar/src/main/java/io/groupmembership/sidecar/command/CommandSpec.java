@@ -1,6 +1,6 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.settings.StopMethod;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

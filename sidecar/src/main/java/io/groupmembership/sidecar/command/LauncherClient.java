@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.Signal;
-import io.groupmembership.sidecar.rules.StopMethod;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.command.Signal;
+import io.groupmembership.sidecar.rules.settings.StopMethod;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.groupmembership.sidecar.command;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.sidecar.rules.command.Signal;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.command;
 
 import io.groupmembership.protocol.clock.BootClock;
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.command.Signal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.groupmembership.sidecar.command;
 
-import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.sidecar.rules.command.Signal;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

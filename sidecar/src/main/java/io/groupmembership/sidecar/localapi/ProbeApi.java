@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.sidecar.member.LockedAgentState;
-import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.lease.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

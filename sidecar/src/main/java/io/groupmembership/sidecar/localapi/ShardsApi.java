@@ -5,7 +5,7 @@ import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.ShardJson;
 import io.groupmembership.sidecar.member.LockedAgentState;
-import io.groupmembership.sidecar.rules.MemberShards;
+import io.groupmembership.sidecar.rules.shard.MemberShards;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;

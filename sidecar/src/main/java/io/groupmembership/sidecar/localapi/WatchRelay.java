@@ -2,8 +2,8 @@ package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.member.LockedAgentState;
-import io.groupmembership.sidecar.rules.LocalMember;
-import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.lease.LocalMember;
+import io.groupmembership.sidecar.rules.lease.MemberState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.HostPort;
-import io.groupmembership.sidecar.rules.AnnouncedAddresses;
+import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
 import java.io.IOException;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.Backoff;
+import io.groupmembership.sidecar.rules.timing.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

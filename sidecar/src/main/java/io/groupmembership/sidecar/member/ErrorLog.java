@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.sidecar.cluster.HttpCall;
-import io.groupmembership.sidecar.rules.AgentLog;
+import io.groupmembership.sidecar.rules.output.AgentLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.clock.LeaseClock;
-import io.groupmembership.sidecar.rules.AgentLog;
-import io.groupmembership.sidecar.rules.AgentSettings;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
 import io.groupmembership.sidecar.rules.RuleFactory;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.output.AgentLog;
+import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;

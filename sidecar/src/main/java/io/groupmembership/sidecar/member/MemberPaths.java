@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.rules.LeaseRelease;
-import io.groupmembership.sidecar.rules.LeaveStage;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.membership.LeaveStage;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.AgentLog;
-import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
+import io.groupmembership.sidecar.rules.output.AgentLog;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

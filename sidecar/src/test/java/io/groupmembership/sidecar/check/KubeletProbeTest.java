@@ -3,7 +3,7 @@ package io.groupmembership.sidecar.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.groupmembership.sidecar.rules.DeclaredProbe;
+import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

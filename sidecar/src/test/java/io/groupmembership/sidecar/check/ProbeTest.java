@@ -17,7 +17,7 @@ import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
 import io.groupmembership.sidecar.command.ChildProcesses;
 import io.groupmembership.sidecar.member.ErrorLog;
-import io.groupmembership.sidecar.rules.DeclaredProbe;
+import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;

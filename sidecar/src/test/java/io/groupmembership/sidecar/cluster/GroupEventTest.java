@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.sidecar.FakeNode;
-import io.groupmembership.sidecar.rules.GroupEvent;
+import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

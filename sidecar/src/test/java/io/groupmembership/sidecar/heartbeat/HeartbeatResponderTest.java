@@ -12,7 +12,7 @@ import io.groupmembership.sidecar.member.AgentStateDriver;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.TestSettings;
 import io.groupmembership.sidecar.member.WorkerThread;
-import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.lease.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -16,7 +16,7 @@ import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AgentStateDriver;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.TestSettings;
-import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.lease.MemberState;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -7,13 +7,13 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.AnnouncedAddresses;
-import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.sidecar.rules.JoinStage;
-import io.groupmembership.sidecar.rules.LifecycleAction;
-import io.groupmembership.sidecar.rules.MemberLifecycle;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
-import io.groupmembership.sidecar.rules.WatchStage;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
+import io.groupmembership.sidecar.rules.membership.GroupEvent;
+import io.groupmembership.sidecar.rules.membership.JoinStage;
+import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
+import io.groupmembership.sidecar.rules.membership.WatchStage;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,7 @@ public final class AgentStateDriver {
     public static final AnnouncedAddresses ADDRESSES =
             new AnnouncedAddresses("10.0.0.1:7000", "udp", "10.0.0.1:7118", false);
 
-    private static final Map<LockedAgentState, WatchStage> FOLLOWED = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<LockedAgentState, WatchStage> WATCHES = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The boards that have had the nodes check their pod. */
     static final Set<LockedAgentState> CHECKED =
@@ -39,7 +39,7 @@ public final class AgentStateDriver {
     /** Accepts the join that is due, or a repeated one. */
     public static void admit(LockedAgentState state, long incarnation, long view) {
         state.update(agent -> {
-            if (!FOLLOWED.containsKey(state)) {
+            if (!WATCHES.containsKey(state)) {
                 agent.lifecycle().begin(new MemberLifecycle.Network() {
                     @Override
                     public void repeatJoin(JoinStage.Request join) {
@@ -79,9 +79,9 @@ public final class AgentStateDriver {
                     join.joinStage().onAccepted(answer, true);
                     joined = true;
                 }
-                case LifecycleAction.Watch follow -> {
-                    FOLLOWED.put(state, follow.watch());
-                    boolean _ = follow.watch().onStreamEnded(200, Optional.empty());
+                case LifecycleAction.Watch request -> {
+                    WATCHES.put(state, request.watch());
+                    boolean _ = request.watch().onStreamEnded(200, Optional.empty());
                     return joined;
                 }
                 default -> throw new IllegalStateException(action.toString());
@@ -117,7 +117,7 @@ public final class AgentStateDriver {
     }
 
     private static void event(LockedAgentState state, GroupEvent event) {
-        boolean _ = state.apply(_ -> Objects.requireNonNull(FOLLOWED.get(state)).onEvent(event));
+        boolean _ = state.apply(_ -> Objects.requireNonNull(WATCHES.get(state)).onEvent(event));
     }
 
     public static void confirmed(LockedAgentState state, long incarnation, long endsNanos, DatagramPath path) {
@@ -125,7 +125,7 @@ public final class AgentStateDriver {
     }
 
     /** What a reader is told. */
-    public static MemberSnapshot toldTo(LockedAgentState state, OptionalLong startedNanos) {
+    public static MemberSnapshot answerTo(LockedAgentState state, OptionalLong startedNanos) {
         return state.apply(agent ->
                         agent.readers().open(Promises.UNNAMED, startedNanos).answer())
                 .orElseThrow()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.ManualClock;
-import io.groupmembership.sidecar.rules.ReaderRegistry;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;

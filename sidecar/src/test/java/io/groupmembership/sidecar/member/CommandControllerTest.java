@@ -11,16 +11,16 @@ import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.AgentState;
-import io.groupmembership.sidecar.rules.CommandController;
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.ExitCode;
-import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.sidecar.rules.LeaveStage;
-import io.groupmembership.sidecar.rules.LifecycleAction;
-import io.groupmembership.sidecar.rules.PerShardController;
-import io.groupmembership.sidecar.rules.Signal;
-import io.groupmembership.sidecar.rules.StopMethod;
-import io.groupmembership.sidecar.rules.WhileLeaderOptions;
+import io.groupmembership.sidecar.rules.command.CommandController;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.command.PerShardController;
+import io.groupmembership.sidecar.rules.command.Signal;
+import io.groupmembership.sidecar.rules.membership.GroupEvent;
+import io.groupmembership.sidecar.rules.membership.LeaveStage;
+import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.output.ExitCode;
+import io.groupmembership.sidecar.rules.settings.StopMethod;
+import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,13 +147,13 @@ class CommandControllerTest {
                         start.run().onStarted(runs.getLast());
                         version = -1;
                     }
-                    case null -> answerErrand(agent);
+                    case null -> answerAction(agent);
                 }
             }
         });
     }
 
-    private void answerErrand(AgentState agent) {
+    private void answerAction(AgentState agent) {
         switch (agent.lifecycle().next().orElse(null)) {
             case LifecycleAction.Leave goodbye -> {
                 goodbyes.add(goodbye.request());

@@ -13,12 +13,12 @@ import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.NodeList;
-import io.groupmembership.sidecar.rules.CommandController;
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.LifecycleAction;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
-import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.ReaderRegistry;
+import io.groupmembership.sidecar.rules.command.CommandController;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -344,7 +344,7 @@ class LeadTest {
         lead(LONG);
         long later = state.snapshot().atNanos() + Duration.ofMillis(20).toNanos();
 
-        MemberSnapshot told = AgentStateDriver.toldTo(state, OptionalLong.of(later));
+        MemberSnapshot told = AgentStateDriver.answerTo(state, OptionalLong.of(later));
 
         assertThat(told.state()).isEqualTo(MemberState.JOINING);
         await().until(() -> node.seen("POST").size() == 2);

@@ -11,11 +11,11 @@ import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
 import io.groupmembership.sidecar.cluster.NodeList;
-import io.groupmembership.sidecar.rules.AnnouncedAddresses;
-import io.groupmembership.sidecar.rules.ExitCode;
-import io.groupmembership.sidecar.rules.LifecycleAction;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
-import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
+import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.output.ExitCode;
 import io.groupmembership.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -133,7 +133,7 @@ class LifecycleLoopTest {
     }
 
     private MemberSnapshot toldTo(long startedNanos) {
-        return AgentStateDriver.toldTo(state, OptionalLong.of(startedNanos));
+        return AgentStateDriver.answerTo(state, OptionalLong.of(startedNanos));
     }
 
     private void amended(long view, String leader, boolean drained, long leadOrder) {

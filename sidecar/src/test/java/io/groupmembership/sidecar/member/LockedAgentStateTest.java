@@ -6,10 +6,10 @@ import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.ManualClock;
-import io.groupmembership.sidecar.rules.GroupEvent;
-import io.groupmembership.sidecar.rules.LocalMember;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
-import io.groupmembership.sidecar.rules.MemberState;
+import io.groupmembership.sidecar.rules.lease.LocalMember;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +80,7 @@ class LockedAgentStateTest {
         assertThat(AgentStateDriver.next(state)).as("nobody has asked").isEqualTo(new Step.GiveUp(17));
 
         AgentStateDriver.view(state, 5, true, new GroupEvent.MemberEntry(false, true, 20));
-        MemberSnapshot answer = AgentStateDriver.toldTo(state, OptionalLong.empty());
+        MemberSnapshot answer = AgentStateDriver.answerTo(state, OptionalLong.empty());
         assertThat(answer)
                 .matches(MemberSnapshot::leads)
                 .extracting(MemberSnapshot::token)

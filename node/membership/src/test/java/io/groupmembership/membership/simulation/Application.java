@@ -2,8 +2,8 @@ package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Promises;
-import io.groupmembership.sidecar.rules.MemberState;
-import io.groupmembership.sidecar.rules.ReaderRegistry;
+import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.ReaderRegistry;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.util.Optional;
 
 /** One of several processes of an application that share a named job. It may use the whole grace time to stop. */

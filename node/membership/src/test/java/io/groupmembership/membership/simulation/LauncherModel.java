@@ -1,8 +1,8 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.Signal;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.command.Signal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

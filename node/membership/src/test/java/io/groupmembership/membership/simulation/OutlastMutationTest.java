@@ -2,10 +2,10 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.sidecar.rules.AgentContext;
-import io.groupmembership.sidecar.rules.ApplicationLease;
-import io.groupmembership.sidecar.rules.LeaseRelease;
-import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.lease.ApplicationLease;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;

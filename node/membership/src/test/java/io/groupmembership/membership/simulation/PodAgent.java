@@ -7,7 +7,7 @@ import io.groupmembership.membership.pod.PodJoinDecision;
 import io.groupmembership.membership.pod.PodLeaveDecision;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

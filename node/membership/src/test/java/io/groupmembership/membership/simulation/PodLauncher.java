@@ -1,8 +1,8 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.CommandRun;
-import io.groupmembership.sidecar.rules.MemberSnapshot;
-import io.groupmembership.sidecar.rules.ReaderRegistry;
+import io.groupmembership.sidecar.rules.command.CommandRun;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;

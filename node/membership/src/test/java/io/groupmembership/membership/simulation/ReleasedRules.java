@@ -5,9 +5,9 @@ import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
-import io.groupmembership.sidecar.rules.AgentContext;
-import io.groupmembership.sidecar.rules.ApplicationLease;
-import io.groupmembership.sidecar.rules.LeaseRelease;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.lease.ApplicationLease;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import java.util.List;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.sidecar.rules.LeaseRelease.PromiseRecord;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
 import java.util.Optional;
 
 /**

@@ -2,6 +2,14 @@ package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.sidecar.rules.command.CommandController;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
+import io.groupmembership.sidecar.rules.membership.WatchStage;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
+import io.groupmembership.sidecar.rules.settings.FenceAction;
+import io.groupmembership.sidecar.rules.shard.MemberShards;
 
 /**
  * Decides what the agent's heartbeats say about its ability to work.

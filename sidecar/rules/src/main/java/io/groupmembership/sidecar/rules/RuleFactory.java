@@ -1,6 +1,13 @@
 package io.groupmembership.sidecar.rules;
 
 import io.groupmembership.protocol.Machine;
+import io.groupmembership.sidecar.rules.application.GracefulShutdown;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.context.ProtocolFactory;
+import io.groupmembership.sidecar.rules.lease.ApplicationLease;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.membership.StreamSuspension;
+import io.groupmembership.sidecar.rules.reader.JobLocks;
 import java.util.random.RandomGenerator;
 
 /** Creates the parts of an agent that the simulator replaces to break one rule at a time. */

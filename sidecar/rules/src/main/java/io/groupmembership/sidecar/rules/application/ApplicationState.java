@@ -1,0 +1,266 @@
+package io.groupmembership.sidecar.rules.application;
+
+import io.groupmembership.protocol.Durations;
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
+import java.time.Duration;
+import java.util.Optional;
+
+/** What the agent knows about its application: whether it works, and how long it has to stop. */
+public final class ApplicationState extends AgentPart {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** What the default policy adds to a margin. More would shorten the outage that a command outlasts. */
+    private static final long DEFAULT_SPARE_NANOS = 1_450_000_000;
+
+    /** An application that polls asks at least once in each promise. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The time between the stop signal and SIGKILL for a command that runs on every member. */
+    private static final Duration MEMBER_STOP_TIME = Duration.ofSeconds(10);
+
+    private final GracefulShutdown shutdown;
+
+    /** The token of the last run that has failed its check. */
+    private long failedToken = -1;
+
+    private boolean passesCheck;
+    private boolean passesProbes;
+    private boolean passes;
+    private boolean isCheckDeferred;
+
+    /** Empty unless the application runs only on the leader, or for each shard. */
+    private final Optional<Duration> requestedStopTime;
+
+    /** Until the first view. After that, the time shrinks if it has to. */
+    private boolean refusesShrinking;
+
+    private long intervalNanos;
+
+    /** True before the first confirmation, so that a warning about a single monitor is never given in vain. */
+    private boolean hasSeats = true;
+
+    private StopTime stopTime;
+    private Optional<String> refusal = Optional.empty();
+    private boolean passedOver;
+    private boolean finished;
+    private long pollsUntilNanos;
+
+    public ApplicationState(AgentContext context, GracefulShutdown shutdown) {
+        super(context);
+        this.shutdown = shutdown;
+        pollsUntilNanos = timer.now();
+        passesCheck = settings.check().isEmpty();
+        passesProbes = settings.probes().isEmpty();
+        requestedStopTime =
+                settings.whileLeader().map(WhileLeaderOptions::stopTime).or(settings::perShard);
+        // a sidecar that exits would only be started again
+        refusesShrinking = settings.hasCommand()
+                && settings.whileLeader()
+                        .filter(WhileLeaderOptions::isStopTimeGiven)
+                        .isPresent();
+        stopTime = new StopTime(requestedStopTime.isEmpty() ? MEMBER_STOP_TIME.toNanos() : 0, 0, 0, StopTime.Fit.SAFE);
+    }
+
+    // ---- what the membership says
+
+    /** Whether the {@link #onPolicy} may lead to a {@link #refusal}. */
+    public boolean dependsOnPolicy() {
+        return refusesShrinking;
+    }
+
+    /** The group's policy, as a node has reported it. */
+    public void onPolicy(JoinResponse.Lease policy) {
+        onPing(policy.intervalMillis() * NANOS_PER_MILLI);
+        onLeaseGranted(intervalNanos * policy.misses(), hasSeats);
+    }
+
+    /** @param newIntervalNanos 0 if the heartbeat does not say */
+    public void onPing(long newIntervalNanos) {
+        intervalNanos = newIntervalNanos > 0 ? newIntervalNanos : intervalNanos;
+    }
+
+    /** A confirmation has granted a lease of this length. */
+    public void onLeaseGranted(long leaseNanos, boolean byOneOfThreeSeats) {
+        hasSeats = byOneOfThreeSeats;
+        requestedStopTime.ifPresent(requested -> fitStopTime(requested, leaseNanos));
+    }
+
+    private void fitStopTime(Duration requested, long leaseNanos) {
+        StopTime before = stopTime;
+        StopTime fitting = StopTime.of(requested.toNanos(), intervalNanos, leaseNanos);
+        if (settings.stop().sharesCpuLimit()) {
+            fitting =
+                    member.lease().outlasts() ? fitting.withWideMargin(DEFAULT_SPARE_NANOS) : fitting.withWideMargin();
+        }
+        stopTime = hasSeats ? fitting.withSeats() : fitting;
+        if (stopTime.fit() == before.fit()) {
+            return;
+        }
+        String time = Durations.text(requested.toMillis());
+        String room = "the group's policy leaves less than " + text(stopTime.roomNanos())
+                + " between a heartbeat and the end of the lease";
+        if (refusesShrinking && stopTime.fit() == StopTime.Fit.SHRUNK) {
+            refusal = Optional.of("--stop-time: " + time + " does not fit: " + room
+                    + ". Shorten it, use --stop-grace for planned stops, or run gm policy GROUP --interval "
+                    + (requested.toSeconds() / 4 + 2) + "s --misses 10");
+            return;
+        }
+        log.warn(
+                switch (stopTime.fit()) {
+                    case SAFE -> "the stop time of " + time + " fits the group's policy again";
+                    case TIGHT ->
+                        "warning: with a stop time of " + time + ", the death of a node may stop the command. "
+                                + (stopTime.safeNanos() >= NANOS_PER_MILLI
+                                        ? "Use at most " + text(stopTime.safeNanos()) + ", or allow"
+                                        : "Allow")
+                                + " more misses with gm policy";
+                    case SHRUNK ->
+                        "the command has " + text(stopTime.nanos()) + " to stop instead of " + time + ", because "
+                                + room;
+                });
+    }
+
+    private static String text(long nanos) {
+        return Durations.text(nanos / NANOS_PER_MILLI);
+    }
+
+    /** A view lists the member. */
+    public void onView(boolean leads) {
+        refusesShrinking = false;
+        passedOver |= !leads;
+    }
+
+    // ---- the command
+
+    public StopTime stopTime() {
+        return member.lease().clampStopTime(stopTime);
+    }
+
+    /** How long before the lease's end the command is stopped; 0 if it is not. */
+    public long stopAheadNanos() {
+        return requestedStopTime.isPresent() ? stopTime.nanos() + stopTime.marginNanos() : 0;
+    }
+
+    /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
+    public Duration grace() {
+        return failedToken == member.candidacy().token()
+                        || (settings.role() == Candidacy.Role.LEADS_WHEN_READY && !passes)
+                ? Duration.ZERO
+                : settings.stop().grace();
+    }
+
+    /** Why the command must not run at all. */
+    public Optional<String> refusal() {
+        return refusal;
+    }
+
+    /** Whether any view has named another leader. */
+    public boolean wasPassedOver() {
+        return passedOver;
+    }
+
+    /** The command has ended for good, although the member may still lead. */
+    public void onCommandFinished() {
+        finished = true;
+        member.publish();
+    }
+
+    /**
+     * The member never leads with this token again.
+     *
+     * @param delay until it asks for another one
+     */
+    public void resign(long token, Duration delay) {
+        member.candidacy().resign(token, timer.after(delay));
+        member.publish();
+    }
+
+    /** The token with which the application leads; 0 if it does not. This makes no promise. */
+    public long leaderToken() {
+        MemberSnapshot self = member.snapshot();
+        return self.leads() && !finished ? self.token() : 0;
+    }
+
+    // ---- the check
+
+    /** Ends a run that has failed its check. */
+    public void giveUp(long token, Duration delay) {
+        failedToken = token;
+        resign(token, delay);
+    }
+
+    public boolean isPassing() {
+        return passes;
+    }
+
+    public void onCheckPassed() {
+        passesCheck = true;
+        updateReadiness("");
+    }
+
+    public void onCheckFailed(String reason) {
+        passesCheck = false;
+        updateReadiness(reason);
+    }
+
+    public void onProbeResult(boolean isReady, String reason) {
+        passesProbes = isReady;
+        updateReadiness(reason);
+    }
+
+    public void applyDeferredCheck() {
+        if (isCheckDeferred) {
+            updateReadiness("its check fails, and its shutdown has used up the grace time");
+        }
+    }
+
+    private void updateReadiness(String reason) {
+        boolean isPassing = passesCheck && passesProbes;
+
+        // a server closes its port while it shuts down, and still gets the grace time to finish its work
+        isCheckDeferred = settings.role() == Candidacy.Role.LEADS_WHEN_READY && shutdown.hasGraceLeft();
+        if (passes != isPassing && !isCheckDeferred) {
+            passes = isPassing;
+            member.print(isPassing ? "ready" : "not-ready", isPassing ? "" : ": " + reason);
+            member.candidacy().checked(isPassing);
+            member.publish();
+        }
+    }
+
+    // ---- what balancers ask
+
+    /** Whether the member should get work. */
+    public boolean serves() {
+        return isReady() && !shutdown.hasBegun();
+    }
+
+    private boolean isReady() {
+        return member.snapshot().state() == MemberState.MEMBER
+                && !member.isDrained()
+                && member.candidacy().serves()
+                && (settings.whileLeader().isEmpty() || leaderToken() != 0);
+    }
+
+    /** Whether the member should get the leader's work. */
+    public boolean servesAsLeader() {
+        onLeadPolled();
+        return isReady() && leaderToken() != 0;
+    }
+
+    /** The application has asked whether it leads. */
+    public void onLeadPolled() {
+        pollsUntilNanos = timer.after(POLL_TIMEOUT);
+    }
+
+    /** Whether the application has recently asked whether it leads. */
+    public boolean pollsForLead() {
+        return pollsUntilNanos - timer.now() > 0;
+    }
+}

@@ -1,0 +1,215 @@
+package io.groupmembership.sidecar.rules.command;
+
+import io.groupmembership.protocol.api.CommandResult;
+import io.groupmembership.sidecar.rules.application.ApplicationState;
+import io.groupmembership.sidecar.rules.application.GracefulShutdown;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.membership.CommandStatus;
+import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
+import io.groupmembership.sidecar.rules.output.ExitCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Decides when the agent starts and stops its command, and when it exits. This class is the agent without a command,
+ * which a signal ends. Its subclasses are the three ways to run one.
+ *
+ * <ul>
+ *   <li>When the command is over, the member leaves, and the agent exits with the command's exit code.
+ *   <li>When the membership has ended for good, the command is stopped with all processes that it has started, because
+ *       none of them may continue as a member.
+ * </ul>
+ */
+public sealed class CommandController extends AgentPart implements CommandStatus
+        permits WhileMemberController, WhileLeaderController, PerShardController {
+
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** What takes time, and can't be done through a {@link CommandRun.Launcher}. */
+    public sealed interface Instruction {
+        /**
+         * Report the result to the run before asking for the next order.
+         *
+         * @param variables in addition to those that every run gets
+         */
+        record Start(CommandRun run, Map<String, String> variables, CommandRun.Deadlines deadlines)
+                implements Instruction {}
+
+        record Exit(int code) implements Instruction {}
+    }
+
+    final ApplicationState application;
+    private final GracefulShutdown shutdown;
+    private final MemberLifecycle lifecycle;
+    final List<CommandRun> runs = new ArrayList<>();
+
+    /** The exit code, once the agent is to end. */
+    OptionalInt endRequest = OptionalInt.empty();
+
+    /** Whether some work could not be stopped. Nothing may be handed over early after that. */
+    boolean failed;
+
+    /** Whether the membership has ended for good, and not on request. */
+    boolean abandoned;
+
+    /** Whether somebody waits for the agent to exit. */
+    private boolean mustExitSoon;
+
+    private Optional<CommandResult> result = Optional.empty();
+    private OptionalInt exitCode = OptionalInt.empty();
+
+    public CommandController(
+            AgentContext context, ApplicationState application, GracefulShutdown shutdown, MemberLifecycle lifecycle) {
+        super(context);
+        this.application = application;
+        this.shutdown = shutdown;
+        this.lifecycle = lifecycle;
+    }
+
+    /** Looks after all runs before each start, so that many starts delay no deadline. */
+    public final Optional<Instruction> next() {
+        if (shutdown.releaseSignal()) {
+            handle(Signal.TERM);
+            timer.signalChange();
+        }
+        Optional<LifecycleAction.End> end = lifecycle.ending();
+        if (end.isPresent() && exitCode.isEmpty()) {
+            log.warn(end.get().message());
+            abandoned = true;
+            exitCode = OptionalInt.of(end.get().exitCode());
+            endRequest = exitCode;
+        }
+        Optional<Instruction> start = isSupervising() ? supervise() : Optional.empty();
+        if (isSupervising() || !lifecycle.pollEnded()) {
+            return start;
+        }
+        runs.forEach(CommandRun::release);
+        return Optional.of(new Instruction.Exit(exitCode.getAsInt()));
+    }
+
+    private boolean isSupervising() {
+        return exitCode.isEmpty() || (abandoned && !runs.isEmpty());
+    }
+
+    private Optional<Instruction> supervise() {
+        Optional<Instruction> start = reconcile();
+        for (CommandRun run : List.copyOf(runs)) {
+            run.poll().ifPresent(end -> {
+                runs.remove(run);
+                failed |= end.failure().isPresent();
+                onRunEnded(run, end);
+                timer.signalChange();
+            });
+        }
+        return start;
+    }
+
+    /** Compares the runs that are wanted with those that there are. */
+    Optional<Instruction> reconcile() {
+        endRequest.ifPresent(this::finish);
+        return Optional.empty();
+    }
+
+    /** A run that was stopped is over. */
+    void onRunEnded(CommandRun run, CommandRun.End end) {}
+
+    public final void onSignal(Signal signal) {
+        mustExitSoon |= signal == Signal.TERM || signal == Signal.INT;
+        if (signal != Signal.TERM || runs.isEmpty() || !shutdown.begin()) {
+            handle(signal);
+        }
+        timer.signalChange();
+    }
+
+    void handle(Signal signal) {
+        if (signal.asksToEnd()) {
+            endRequest = OptionalInt.of(ExitCode.LEFT);
+        }
+    }
+
+    public boolean isStopping() {
+        return endRequest.isPresent();
+    }
+
+    public boolean hasRuns() {
+        return !runs.isEmpty();
+    }
+
+    @Override
+    public final boolean waitsForNodes() {
+        return settings.hasCommand() && exitCode.isPresent() && !failed && !mustExitSoon;
+    }
+
+    @Override
+    public boolean haveEnded() {
+        return settings.hasCommand() && !failed && runs.stream().allMatch(CommandRun::hasEnded);
+    }
+
+    @Override
+    public final boolean haveStopped() {
+        return !failed && (runs.isEmpty() || !settings.hasDeadlines());
+    }
+
+    @Override
+    public Optional<CommandResult> result() {
+        return result;
+    }
+
+    // ---- for the subclasses
+
+    /** Whether a command may start with the present lease, with time to stop it again. */
+    final boolean hasTimeToRun() {
+        return member.leaseEnd()
+                .filter(endNanos -> application.stopTime().terminateAt(endNanos) - timer.now() > 0)
+                .isPresent();
+    }
+
+    final CommandRun newRun(String name, long incarnation, long promiseEndsNanos) {
+        return new CommandRun(context, application, this, name, incarnation, promiseEndsNanos);
+    }
+
+    final Optional<Instruction> start(CommandRun run, Map<String, String> variables) {
+        runs.add(run);
+        Map<String, String> all = new HashMap<>(variables);
+        all.put("GM_INCARNATION", Long.toString(run.incarnation));
+        return Optional.of(new Instruction.Start(run, all, run.deadlines()));
+    }
+
+    /** @param failure empty if its deadline had passed, so that it starts with the next lease */
+    void onStartFailed(CommandRun run, Optional<String> failure) {
+        runs.remove(run);
+        failure.ifPresent(reason -> {
+            log.warn("can't start the command: " + reason);
+            endRequest = OptionalInt.of(ExitCode.CANNOT_START);
+        });
+    }
+
+    /** For runs that depend on the lease. After a removal, the next runs may have started elsewhere. */
+    final void enforceLease() {
+        runs.stream().filter(run -> member.hasLost(run.incarnation)).forEach(CommandRun::kill);
+        if (runs.stream().anyMatch(CommandRun::isOverdue)) {
+            log.warn("stopping the command, because no heartbeat has renewed the lease in time");
+        }
+    }
+
+    /** The nodes are told when the member leaves. */
+    final void recordResult(CommandRun run, int code) {
+        result = Optional.of(
+                new CommandResult(code, timer.since(run.startedNanos).toMillis()));
+    }
+
+    /** The member leaves, and the agent exits. */
+    final void finish(int code) {
+        if (exitCode.isEmpty()) {
+            exitCode = OptionalInt.of(code);
+            lifecycle.stop(LEAVE_TIMEOUT);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.groupmembership.sidecar.rules.context;
+
+import io.groupmembership.protocol.AgentInstance;
+import io.groupmembership.protocol.Machine;
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.protocol.lease.CommandDeadline;
+import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.protocol.lease.StopTime;
+import io.groupmembership.protocol.lease.StreamLag;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates random identifiers, and the state machines of {@code protocol.lease}. The simulator overrides its methods to
+ * break one rule at a time.
+ */
+public class ProtocolFactory {
+    private final Machine machine;
+    private final RandomGenerator random;
+
+    /** @param random must be unpredictable, because no two agents may draw the same instance */
+    public ProtocolFactory(Machine machine, RandomGenerator random) {
+        this.machine = machine;
+        this.random = random;
+    }
+
+    public final RandomGenerator random() {
+        return random;
+    }
+
+    public final UUID randomUuid() {
+        return new UUID(random.nextLong(), (random.nextLong() >>> 2) | Long.MIN_VALUE);
+    }
+
+    public UUID newInstance() {
+        return AgentInstance.of(machine, randomUuid());
+    }
+
+    public Candidacy candidacy(long incarnation, Candidacy.Role role) {
+        return new Candidacy(incarnation, new Promises(), role);
+    }
+
+    public Ownership ownership(long nowNanos) {
+        return new Ownership(nowNanos);
+    }
+
+    public StreamLag streamLag(long nowNanos) {
+        return new StreamLag(nowNanos);
+    }
+
+    /** How long an idle member without a lease stays with a node that has not answered. A busy node lets it wait. */
+    public Duration idleStreamTimeout() {
+        return Duration.ofSeconds(8);
+    }
+
+    public CommandDeadline deadline(long promiseEndsNanos, StopTime time) {
+        return new CommandDeadline(promiseEndsNanos, time);
+    }
+
+    public Lending lending() {
+        return new Lending();
+    }
+}

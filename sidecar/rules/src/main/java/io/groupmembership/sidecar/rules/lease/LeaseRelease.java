@@ -1,0 +1,188 @@
+package io.groupmembership.sidecar.rules.lease;
+
+import io.groupmembership.sidecar.rules.output.AgentLog;
+import io.groupmembership.sidecar.rules.settings.AgentSettings;
+import io.groupmembership.sidecar.rules.timing.Backoff;
+import io.groupmembership.sidecar.rules.timing.RequestSlot;
+import io.groupmembership.sidecar.rules.timing.WakeupTimer;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Ends a membership before the lease that the nodes have granted, once nothing relies on it any more.
+ *
+ * <ol>
+ *   <li>In a group that outlasts outages, an agent that is revoked, joins anew or exits says so when its {@link ApplicationLease}
+ *       is over, and its commands have been stopped.
+ *   <li>An agent records how long its promises last, before it makes them. If it is killed, the process that outlives it
+ *       waits for that time, and speaks for it: the supervisor of its commands, or the next sidecar of its pod.
+ *   <li>If no node answers, the agent of a command that has ended, or its supervisor, keeps trying until the granted
+ *       lease is over. Otherwise a short outage would cost a whole lease afterwards.
+ * </ol>
+ */
+public class LeaseRelease {
+    /** As long as the nodes wait after a lease of the default policy. A launcher may be late, or a stop command slow. */
+    private static final long MARGIN_NANOS = 2_500_000_000L;
+
+    /**
+     * @param untilNanos nothing relies on the lease of this membership after this time, apart from the agent's commands
+     * @param grantedUntilNanos the end of the lease that the nodes have granted
+     */
+    public record PromiseRecord(UUID instance, long incarnation, long untilNanos, long grantedUntilNanos) {}
+
+    private final AgentSettings settings;
+    private final WakeupTimer timer;
+    private final AgentLog log;
+    private final LocalMember member;
+    private final RequestSlot slot;
+    private final Backoff backoff;
+
+    private Consumer<PromiseRecord> store = _ -> {};
+    private Optional<PromiseRecord> own = Optional.empty();
+    private boolean isRecording;
+    private boolean hasOutlasted;
+    private boolean isUndelivered;
+    private Optional<PromiseRecord> ofPredecessor = Optional.empty();
+    private Optional<PromiseRecord> pending = Optional.empty();
+    private Optional<PromiseRecord> sent = Optional.empty();
+
+    public LeaseRelease(
+            AgentSettings settings, WakeupTimer timer, AgentLog log, RandomGenerator random, LocalMember member) {
+        this.settings = settings;
+        this.timer = timer;
+        this.log = log;
+        this.member = member;
+        slot = new RequestSlot(timer);
+        backoff = Backoff.forLeaving(random);
+        isRecording = settings.hasSupervisor();
+    }
+
+    /**
+     * @param predecessor the last record of the pod's former sidecar, which must have ended
+     * @param newStore must have stored each record when it returns
+     */
+    public void begin(Optional<PromiseRecord> predecessor, Consumer<PromiseRecord> newStore) {
+        ofPredecessor = predecessor;
+        store = newStore;
+    }
+
+    // ---- the record
+
+    public void onAdmitted() {
+        ofPredecessor = Optional.empty();
+        pending = Optional.empty();
+        set(new PromiseRecord(member.snapshot().instance(), member.snapshot().incarnation(), timer.now(), timer.now()));
+    }
+
+    public void onLeaseGranted(long untilNanos) {
+        own.ifPresent(last -> set(new PromiseRecord(last.instance, last.incarnation, last.untilNanos, untilNanos)));
+    }
+
+    public long grantedUntilNanos() {
+        return own.map(PromiseRecord::grantedUntilNanos).orElse(timer.now());
+    }
+
+    /** Applies what the nodes list for the member. A revocation schedules the release. */
+    public void onListed(boolean outlasts, boolean revoked) {
+        ApplicationLease lease = member.lease();
+        boolean wasRevoked = lease.isRevoked();
+        lease.onListed(outlasts && settings.isLeased(), revoked);
+        if (lease.outlasts()) {
+            onGroupOutlasts();
+        }
+        if (lease.isRevoked() && !wasRevoked) {
+            log.warn("the nodes have revoked the membership, so its lease is no longer renewed");
+            schedule(afterLease());
+        }
+    }
+
+    private void onGroupOutlasts() {
+        hasOutlasted = true;
+        if (!isRecording && settings.isSidecar()) {
+            isRecording = true;
+            own.ifPresent(store);
+        }
+    }
+
+    /** Call this before a reader learns of the present lease. Even one without a name may outlive the command. */
+    public void recordPromise() {
+        if (member.leaseEnd().isPresent()) {
+            set(afterLease());
+        }
+    }
+
+    private void set(PromiseRecord promise) {
+        if (isRecording && !own.equals(Optional.of(promise))) {
+            store.accept(promise);
+        }
+        own = Optional.of(promise);
+    }
+
+    /** When nothing can rely on the lease as it is now. */
+    protected PromiseRecord afterLease() {
+        MemberSnapshot self = member.snapshot();
+        Long endsNanos = self.leaseEndsNanos();
+        return new PromiseRecord(
+                self.instance(),
+                self.incarnation(),
+                endsNanos == null ? self.atNanos() : endsNanos + MARGIN_NANOS,
+                grantedUntilNanos());
+    }
+
+    // ---- the goodbye
+
+    /** The release that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
+    public Optional<PromiseRecord> earlyRelease(long stopAheadNanos) {
+        return member.lease().isShort(timer.now(), stopAheadNanos) ? Optional.of(afterLease()) : Optional.empty();
+    }
+
+    public void schedule(PromiseRecord promise) {
+        pending = Optional.of(promise);
+        timer.signalChange();
+    }
+
+    /** The nodes know this agent's join by now, so one view can replace the predecessor. */
+    public void onJoinWaiting() {
+        ofPredecessor.ifPresent(this::schedule);
+        ofPredecessor = Optional.empty();
+    }
+
+    /** No node has taken the agent's own goodbye. */
+    public void onLeaveUndelivered() {
+        isUndelivered = true;
+    }
+
+    /** Whether the supervisor must stay when the agent exits, because the others would wait for a long lease. */
+    public boolean isLeftToSupervisor() {
+        return isUndelivered && hasOutlasted && grantedUntilNanos() - timer.now() > 0;
+    }
+
+    public boolean isPending() {
+        return pending.isPresent();
+    }
+
+    /** The membership to say goodbye for now. Report the result to {@link #onResponse}. */
+    public Optional<PromiseRecord> next(boolean commandsStopped) {
+        if (pending.isEmpty() || !timer.isDueElseWake(pending.get().untilNanos) || !commandsStopped || !slot.isFree()) {
+            return Optional.empty();
+        }
+        sent = pending;
+        return slot.acquire(sent);
+    }
+
+    /** @param failure empty if a node has taken it */
+    public boolean onResponse(Optional<String> failure) {
+        slot.release();
+        if (failure.isPresent()) {
+            log.warnThrottled(failure.get());
+            slot.delayNext(backoff.next());
+        } else if (pending.equals(sent)) {
+            pending = Optional.empty();
+            backoff.reset();
+            return true;
+        }
+        return false;
+    }
+}

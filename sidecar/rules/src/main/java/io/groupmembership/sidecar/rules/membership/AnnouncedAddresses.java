@@ -1,0 +1,10 @@
+package io.groupmembership.sidecar.rules.membership;
+
+/**
+ * What a join announces.
+ *
+ * @param application the application's address, host:port
+ * @param heartbeatAddress where nodes send heartbeats
+ * @param keep whether the nodes readmit a removed member without an agent when it answers
+ */
+public record AnnouncedAddresses(String application, String heartbeat, String heartbeatAddress, boolean keep) {}

@@ -1,0 +1,50 @@
+package io.groupmembership.sidecar.rules.pod;
+
+import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.sidecar.rules.application.ApplicationState;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.context.AgentPart;
+
+/**
+ * Whether a pod's release is known to work, so that Kubernetes may count the pod as ready. It is, once the pod has led
+ * and been ready for the trial's time without a break, and its liveness probes pass, or once the operator says that another pod of the release has.
+ */
+public final class RolloutTrial extends AgentPart {
+    private final ApplicationState application;
+    private final PodProbes probes;
+    private boolean passed;
+
+    /** The run that works, and since when; 0 if none does. */
+    private long token;
+
+    private long sinceNanos;
+
+    public RolloutTrial(AgentContext context, ApplicationState application, PodProbes probes) {
+        super(context);
+        this.application = application;
+        this.probes = probes;
+        this.passed = settings.trial().isEmpty();
+    }
+
+    public void onPassedElsewhere() {
+        passed = true;
+    }
+
+    /** Ask after each change until it is true, so that no break goes unnoticed. */
+    public boolean pollPassed() {
+        if (passed) {
+            return true;
+        }
+        boolean works = settings.role() == Candidacy.Role.UNCHECKED || application.isPassing();
+        long working = works ? application.leaderToken() : 0;
+        if (working != token) {
+            token = working;
+            sinceNanos = timer.now();
+        }
+        passed = token != 0
+                && probes.areLive()
+                && timer.isDueElseWake(
+                        sinceNanos + settings.trial().orElseThrow().toNanos());
+        return passed;
+    }
+}

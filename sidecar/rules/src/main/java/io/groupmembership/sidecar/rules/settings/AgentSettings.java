@@ -1,0 +1,127 @@
+package io.groupmembership.sidecar.rules.settings;
+
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.lease.Candidacy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The options that the rules depend on. */
+public interface AgentSettings {
+    /** Shorter than most leases: a predecessor that has crashed is replaced when its lease has expired. */
+    Duration NOTICE = Duration.ofSeconds(10);
+
+    String group();
+
+    String memberId();
+
+    /** For people. */
+    String memberName();
+
+    /** Whether the user has set the memberId. */
+    boolean isNamed();
+
+    boolean isPod();
+
+    /** Whether the user has published an address, at which the application gets requests. */
+    default boolean hasAddress() {
+        return false;
+    }
+
+    int nodeCount();
+
+    HeartbeatMode heartbeat();
+
+    /** Whether a replaced member joins again once the name is free. */
+    boolean waitsWhenReplaced();
+
+    boolean hasCommand();
+
+    FenceAction onFence();
+
+    /** Present if the application runs only on the leader. In a pod, a launcher runs it. */
+    Optional<WhileLeaderOptions> whileLeader();
+
+    /** The stop time, if the command runs once for each shard. */
+    Optional<Duration> perShard();
+
+    /** Whether other members should take the shards whose commands keep failing. */
+    boolean movesFailing();
+
+    /** The member takes no more shards than this, whatever its application asks for. */
+    default int maxShards() {
+        return Limits.SHARDS;
+    }
+
+    StopMethod stop();
+
+    Optional<? extends HealthCheckTiming> check();
+
+    /** Those of the containers that run only while the pod leads. */
+    default List<DeclaredProbe> probes() {
+        return List.of();
+    }
+
+    /** The preStop hooks of those containers. */
+    default List<DeclaredProbe> hooks() {
+        return List.of();
+    }
+
+    /** How many containers of the pod have a launcher; 0 if that is unknown. */
+    default int launchers() {
+        return 0;
+    }
+
+    /** How long a pod's command must work before its release counts as good. */
+    default Optional<Duration> trial() {
+        return Optional.empty();
+    }
+
+    /** Only an agent that answers the heartbeats itself can be fenced. */
+    default boolean isLeased() {
+        return heartbeat() == HeartbeatMode.UDP;
+    }
+
+    /** If the application answers heartbeats and there is no command, one join is enough and no agent is needed. */
+    default boolean joinsOnceOnly() {
+        return !isLeased() && !hasCommand();
+    }
+
+    /** Whether the kubelet starts the application. */
+    default boolean isSidecar() {
+        return isPod() && !hasCommand();
+    }
+
+    /** Whether the command must end before the lease does. */
+    default boolean hasDeadlines() {
+        return whileLeader().isPresent() || perShard().isPresent();
+    }
+
+    /** Whether a process outlives the agent, and says goodbye for it once its commands have ended. */
+    default boolean hasSupervisor() {
+        return hasCommand() && isLeased();
+    }
+
+    default boolean skips() {
+        return whileLeader().filter(WhileLeaderOptions::orSkip).isPresent();
+    }
+
+    default Candidacy.Role role() {
+        if (check().isEmpty() && probes().isEmpty()) {
+            return Candidacy.Role.UNCHECKED;
+        }
+        return whileLeader().isPresent() ? Candidacy.Role.STANDS_BY : Candidacy.Role.LEADS_WHEN_READY;
+    }
+
+    /**
+     * How long another process with the memberId has to end before this one replaces it; empty if this one waits.
+     *
+     * <p>A member with the name that the user has set is this process's predecessor, which usually ends soon. If it
+     * does not, it may be another process by mistake, so there is time to notice that. Two processes that are both named
+     * after their host are more likely different members. The nodes themselves know which pod replaces another.
+     */
+    default Optional<Duration> replacesAfter() {
+        return isNamed() ? Optional.of(isPod() ? Duration.ZERO : NOTICE) : Optional.empty();
+    }
+}

@@ -1,0 +1,13 @@
+package io.groupmembership.sidecar.rules.settings;
+
+import java.time.Duration;
+
+/**
+ * The options of {@code --while-leader}.
+ *
+ * @param stopTime between SIGTERM and SIGKILL, unless the group's policy leaves less
+ * @param isStopTimeGiven whether the user has chosen it
+ * @param orSkip whether to run once, and only if the member leads at once
+ * @param hold how long to keep the lead at least, from the command's start
+ */
+public record WhileLeaderOptions(Duration stopTime, boolean isStopTimeGiven, boolean orSkip, Duration hold) {}

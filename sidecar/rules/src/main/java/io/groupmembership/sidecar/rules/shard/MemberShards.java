@@ -1,0 +1,302 @@
+package io.groupmembership.sidecar.rules.shard;
+
+import io.groupmembership.protocol.api.ShardFailure;
+import io.groupmembership.protocol.lease.Candidacy.Goodbye;
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.sidecar.rules.application.ApplicationState;
+import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
+import io.groupmembership.sidecar.rules.timing.Backoff;
+import io.groupmembership.sidecar.rules.timing.RequestRetrier;
+import io.groupmembership.sidecar.rules.timing.RequestSlot;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the application which shards it has, as the {@link Ownership} of the present incarnation decides. Once the
+ * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send them
+ * on a stream of their own.
+ */
+public final class MemberShards extends AgentPart {
+
+    /** @param failures empty if the nodes know them, or can't store them */
+    public record Report(int capacity, List<Grant> released, Optional<List<ShardFailure>> failures) {}
+
+    /** No request to the local API can name this reader. */
+    private static final String COMMAND_READER = "the command";
+
+    private final ApplicationState application;
+    private final LeaseRelease leaseRelease;
+    private final ReaderRegistry readers;
+    private final Runnable expectWork;
+    private final RequestSlot slot;
+    private final Backoff backoff;
+    private final RequestRetrier<Report> reports;
+    private final ShardFailureTracker failing;
+    private Ownership ownership = new Ownership(0);
+    private boolean wasRequested;
+    private Runnable onFirstRequest = () -> {};
+    private boolean lacksShards;
+    private List<ShardFailure> failures = List.of();
+
+    /** Requests whose client is still connected. */
+    private final Set<Poll> open = new HashSet<>();
+
+    /** Whether a reader has been connected since the membership began to end. */
+    private boolean isListening;
+
+    public MemberShards(
+            AgentContext context,
+            ApplicationState application,
+            LeaseRelease leaseRelease,
+            ReaderRegistry readers,
+            Supplier<Optional<Long>> watchedIncarnation,
+            Runnable expectWork) {
+        super(context);
+        this.application = application;
+        this.leaseRelease = leaseRelease;
+        this.readers = readers;
+        this.expectWork = expectWork;
+        slot = new RequestSlot(timer);
+        backoff = Backoff.forRequests(factory.random());
+        reports = new RequestRetrier<>(timer, log, factory.random(), watchedIncarnation, this::report);
+        failing = new ShardFailureTracker(timer, () -> true);
+        ownership.end();
+    }
+
+    // ---- the membership
+
+    public void onAdmitted() {
+        ownership = factory.ownership(timer.now());
+        wasRequested = false;
+    }
+
+    public void onMembershipEnded() {
+        ownership.end();
+        isListening = !open.isEmpty();
+    }
+
+    public Goodbye leaveMode(boolean applicationEnded) {
+        if (!ownership.isHeld(timer.now()) || (applicationEnded && !isListening)) {
+            return Goodbye.LEAVE;
+        }
+        return isListening ? Goodbye.WAIT : Goodbye.REVOKE;
+    }
+
+    // ---- the nodes
+
+    /** Runs the action once, so that members without shards need no thread and no stream for them. */
+    public void onFirstRequest(Runnable action) {
+        onFirstRequest = action;
+    }
+
+    private void markRequested() {
+        if (!wasRequested) {
+            wasRequested = true;
+            expectWork.run();
+            onFirstRequest.run();
+            onFirstRequest = () -> {};
+            timer.signalChange();
+        }
+    }
+
+    public RequestRetrier<Report> reports() {
+        return reports;
+    }
+
+    public boolean wasRequested() {
+        return wasRequested;
+    }
+
+    public boolean isInUse() {
+        return ownership.isInUse(timer.now());
+    }
+
+    public boolean hasList() {
+        return ownership.list().position() >= 0;
+    }
+
+    public void setFailures(List<ShardFailure> latest) {
+        if (!latest.equals(failures)) {
+            if (failures.isEmpty()
+                    && settings.movesFailing()
+                    && ownership.list().failures() == null) {
+                log.warn("--move-failing has no effect until the cluster has format level 8");
+            }
+            failures = latest;
+            timer.signalChange();
+        }
+    }
+
+    private Optional<Report> report() {
+        timer.wakeIn(ownership.nanosUntilDue(timer.now()));
+        ShardList list = ownership.list();
+        Optional<List<ShardFailure>> unreported = Optional.of(failures)
+                .filter(own -> list.capacity() > 0 && list.failures() != null && !own.equals(list.failures()));
+        return ownership
+                .report(timer.now())
+                .map(report -> new Report(report.capacity(), report.released(), unreported))
+                .or(() -> unreported.map(_ -> new Report(list.capacity(), List.of(), unreported)));
+    }
+
+    /** Of the stream of lists. */
+    public RequestSlot slot() {
+        return slot;
+    }
+
+    /** The incarnation whose lists to read now. Report the end of the stream to {@link #onStreamEnded}. */
+    public Optional<Long> nextStream(Optional<Long> incarnation) {
+        return wasRequested && slot.isFree() ? slot.acquire(incarnation) : Optional.empty();
+    }
+
+    /** Returns whether to read on. */
+    public boolean onList(long incarnation, ShardList list) {
+        if (incarnation != member.snapshot().incarnation()) {
+            return false;
+        }
+        backoff.reset();
+        onList(list);
+        return true;
+    }
+
+    public void onList(ShardList list) {
+        ownership.listed(list);
+        if (wasRequested && list.count() == 0 && !lacksShards) {
+            log.warn(
+                    "the group has no shards: waiting until 'gm shards --count' or spec.shards of its Group sets some");
+        }
+        lacksShards = wasRequested && list.count() == 0;
+        timer.signalChange();
+    }
+
+    /**
+     * Returns whether to try another node.
+     *
+     * @param moved whether the agent uses another node by now
+     */
+    public boolean onStreamEnded(Optional<String> failure, boolean moved) {
+        slot.release();
+        if (slot.isCancelled() || moved) {
+            return false;
+        }
+        failure.ifPresent(reason -> log.warnThrottled("can't follow the member's shards: " + reason));
+        slot.delayNext(backoff.next());
+        return true;
+    }
+
+    // ---- the application
+
+    /**
+     * Begins one request of the local API. The parameters are explained at {@link Ownership#asks} and {@link
+     * ReaderRegistry#open}.
+     *
+     * @param after the version that the reader has; negative if it wants an answer at once
+     */
+    public Poll poll(String reader, int capacity, long after, long done, OptionalLong startedNanos) {
+        if (readers.checkWithheld(startedNanos)) {
+            return new Poll(reader, after, null, after == 0 ? ReaderRegistry.POLL_INTERVAL.toNanos() : 0);
+        }
+        ownership.asks(reader, limited(capacity), done, timer.now());
+        markRequested();
+        isListening = true;
+        Poll poll = new Poll(reader, after, ownership, Ownership.LONGEST_WAIT_NANOS);
+        poll.acknowledges = done != 0;
+        open.add(poll);
+        timer.signalChange();
+        return poll;
+    }
+
+    /** The reader says which of its shards keep failing. Call this with each of its requests. */
+    public void reportFailing(String reader, Set<Integer> shards) {
+        ownership.shardsOf(reader).filter(_ -> hasList()).ifPresent(grants -> {
+            Set<Integer> held = shards.isEmpty() && failures.isEmpty()
+                    ? Set.of()
+                    : grants.stream().map(Grant::shard).collect(Collectors.toSet());
+            failing.onReported(held, shards);
+            setFailures(failing.update(held, ownership.list().count()));
+        });
+    }
+
+    private int limited(int capacity) {
+        return Math.min(capacity, settings.maxShards());
+    }
+
+    /** A request that waits for news. */
+    public final class Poll {
+        private final String reader;
+        private final long after;
+        private final long deadlineNanos;
+        private boolean disconnected;
+
+        /** A reader that never acknowledges would use up the whole grace time. */
+        private boolean acknowledges;
+
+        /** Null if the answer is withheld. */
+        private final @Nullable Ownership polled;
+
+        private Poll(String reader, long after, @Nullable Ownership polled, long waitNanos) {
+            this.reader = reader;
+            this.after = after;
+            this.polled = polled;
+            this.deadlineNanos = timer.now() + waitNanos;
+        }
+
+        /** Empty until it is due. It is a promise. */
+        public Optional<Ownership.Answer> answer() {
+            long nowNanos = timer.now();
+            boolean isOver = disconnected || timer.isDueElseWake(deadlineNanos);
+            if (polled == null) {
+                return isOver ? Optional.of(new Ownership.Answer(0, 0, List.of(), nowNanos)) : Optional.empty();
+            }
+            boolean promises = polled.equals(ownership)
+                    && !disconnected
+                    && !member.candidacy().isVoid();
+            long endsNanos = promises ? member.leaseEnd().orElse(nowNanos) : nowNanos;
+            if (!isOver && polled.equals(ownership) && !polled.hasNews(reader, after, endsNanos, nowNanos)) {
+                return Optional.empty();
+            }
+            open.remove(this);
+            leaseRelease.recordPromise();
+            if (acknowledges) {
+                polled.prolong(reader, endsNanos, application.grace().toNanos(), nowNanos);
+            }
+            return Optional.of(polled.answer(reader, endsNanos, nowNanos));
+        }
+
+        public void onDisconnected() {
+            disconnected = true;
+            if (open.remove(this) && open.isEmpty()) {
+                isListening = false;
+            }
+            timer.signalChange();
+        }
+    }
+
+    /** The reader has stopped all shards for good. */
+    public void leave(String reader) {
+        ownership.leaves(reader, timer.now());
+        timer.signalChange();
+    }
+
+    /** As {@link Ownership#supervise}. */
+    public Ownership.Answer supervise(int capacity, Set<Grant> running) {
+        long nowNanos = timer.now();
+        Optional<Ownership.Report> before = ownership.report(nowNanos);
+        Ownership.Answer answer = ownership.supervise(COMMAND_READER, limited(capacity), running, nowNanos);
+        markRequested();
+        if (!ownership.report(nowNanos).equals(before)) {
+            timer.signalChange();
+        }
+        return answer;
+    }
+}

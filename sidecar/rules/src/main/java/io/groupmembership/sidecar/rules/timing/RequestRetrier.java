@@ -1,0 +1,96 @@
+package io.groupmembership.sidecar.rules.timing;
+
+import io.groupmembership.sidecar.rules.output.AgentLog;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** Repeats a request until its effect shows, whatever a node answers. A different request does not wait for a pause. */
+public final class RequestRetrier<T> {
+    /** A request of one incarnation. */
+    public record Request<T>(long incarnation, T content) {}
+
+    private static final Duration MAX_DELAY = Duration.ofSeconds(5);
+
+    /** Short at first, because the work stands still, and the node may be frozen. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final int MAX_DOUBLINGS = 2;
+
+    private final WakeupTimer timer;
+    private final AgentLog log;
+    private final Supplier<Optional<Long>> watchedIncarnation;
+    private final Supplier<Optional<T>> wanted;
+    private final RequestSlot slot;
+    private final Backoff backoff;
+    private Optional<Request<T>> last = Optional.empty();
+    private boolean failed;
+    private long sentNanos;
+    private int timeouts;
+
+    public RequestRetrier(
+            WakeupTimer timer,
+            AgentLog log,
+            RandomGenerator random,
+            Supplier<Optional<Long>> watchedIncarnation,
+            Supplier<Optional<T>> wanted) {
+        this.timer = timer;
+        this.log = log;
+        this.watchedIncarnation = watchedIncarnation;
+        this.wanted = wanted;
+        this.slot = new RequestSlot(timer);
+        this.backoff = Backoff.forRequests(random);
+    }
+
+    /** What to send now. Report the result to {@link #onResponse}. */
+    public Optional<Request<T>> next() {
+        if (slot.isInFlight()) {
+            return Optional.empty();
+        }
+        Optional<Request<T>> request = watchedIncarnation
+                .get()
+                .flatMap(incarnation -> wanted.get().map(content -> new Request<>(incarnation, content)));
+        if (!request.equals(last)) {
+            last = request;
+            failed = false;
+            timeouts = request.isPresent() ? timeouts : 0;
+            backoff.reset();
+            slot.cancel();
+        }
+        sentNanos = timer.now();
+        return slot.isFree() ? slot.acquire(request) : Optional.empty();
+    }
+
+    /** How long to wait for the answer. It grows after two timeouts, or else slow nodes could never answer in time. */
+    public Duration timeout() {
+        return FIRST_TIMEOUT.multipliedBy(1L << Math.clamp(timeouts - 1, 0, MAX_DOUBLINGS));
+    }
+
+    /** Repeats a request that has failed without further delay. */
+    public void skipBackoff() {
+        if (failed) {
+            backoff.reset();
+            slot.delayNext(Duration.ZERO);
+        }
+    }
+
+    /** Whether the present request is of this kind, and its last attempt has failed. */
+    public boolean hasFailed(Predicate<T> kind) {
+        return failed && last.map(Request::content).filter(kind).isPresent();
+    }
+
+    /** @param failure empty if a node has taken the request */
+    public void onResponse(Optional<String> failure) {
+        slot.release();
+        failed = failure.isPresent();
+        // a socket's timer may end a little early
+        boolean timedOut = timer.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0;
+        timeouts = failed ? timeouts + (timedOut ? 1 : 0) : 0;
+        if (watchedIncarnation.get().isPresent()) {
+            failure.ifPresent(log::warnThrottled);
+        }
+        slot.delayNext(failure.isPresent() ? backoff.next() : MAX_DELAY);
+    }
+}
