@@ -77,7 +77,10 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         return ExitCode.LEFT;
     }
 
-    /** Why the command must not run, if that is known before the join. */
+    /**
+     * Prepares to start processes, and fetches the policy if it matters. Returns why the command must not run, if that
+     * is known before the join.
+     */
     Optional<String> prepare() {
         boolean startsProcesses = options.hasCommand()
                 || options.check()
@@ -99,7 +102,10 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         return state.apply(agent -> agent.application().refusal());
     }
 
-    /** Empty if no node tells. The answer to the join has it too, but a join may replace a running member. */
+    /**
+     * Fetches the group's policy; empty if no node returns it. The response to the join has it too, but a join may
+     * replace a running member.
+     */
     private Optional<JoinResponse.Lease> fetchPolicy() {
         for (ServerUrl node : nodes.currentFirst()) {
             try (HttpCall call = nodes.call(node)) {
@@ -140,7 +146,7 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         }
     }
 
-    /** What the supervisor runs after the agent has been killed, or has exited without a goodbye. */
+    /** Releases the lease of an agent that was killed, or has exited without leaving. The supervisor runs this. */
     int releaseLease(InputStream record, WorkerThread.Step closeOutput) throws InterruptedException {
         PromiseRecord promise;
         try {
@@ -206,7 +212,7 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
                 at -> new LocalApi(at, state, path(), nodes, options.passesThrough())));
     }
 
-    /** Empty if it is not requested, or if heartbeats use the same port, which then serves both. */
+    /** Starts the probe API, unless it is not requested, or the heartbeat port has the same address and serves it. */
     Optional<ProbeApi> startProbeApi() throws IOException {
         if (options.probeListen().isEmpty() || probesComeWithHeartbeats()) {
             return Optional.empty();
@@ -252,7 +258,7 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         T at(InetSocketAddress address) throws IOException;
     }
 
-    /** If this fails, the message names the option. */
+    /** Starts a server at the address that an option gives. If this fails, the message names the option. */
     private static <T> T startServer(String option, HostPort place, ServerFactory<T> factory) throws IOException {
         try {
             return factory.at(new InetSocketAddress(InetAddress.getByName(place.host()), place.port()));

@@ -13,7 +13,7 @@ import io.groupmembership.sidecar.rules.output.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Carries out the orders of {@link CommandController} on the main thread, until the agent exits. */
+/** Carries out the instructions of {@link CommandController} on the main thread, until the agent exits. */
 record CommandLoop(
         LockedAgentState state,
         CommandSpec spec,
@@ -21,7 +21,7 @@ record CommandLoop(
         AsyncLineWriter lines,
         ErrorLog errors) {
     /**
-     * Returns the exit code.
+     * Runs until the agent must exit, and returns the exit code.
      *
      * @param membership runs on a thread of its own
      */
@@ -40,7 +40,7 @@ record CommandLoop(
                 }
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // the launchers end the commands when the agent exits, and the supervisor says goodbye
+            // the launchers end the commands when the agent exits, and the supervisor releases the lease
             errors.warn("the agent failed: " + e);
             return ExitCode.REFUSED;
         }

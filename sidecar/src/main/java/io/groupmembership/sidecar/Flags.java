@@ -2,7 +2,9 @@ package io.groupmembership.sidecar;
 
 import java.util.Optional;
 
-/** The agent's options. The help declares each of them, with its value and its environment variable. */
+/**
+ * The command-line flags. The help text is their only declaration: it gives each one's value and environment variable.
+ */
 final class Flags {
     static final String HELP = """
         Usage: gm join GROUP [--id ID] [options] [-- COMMAND [ARGUMENT...]]

@@ -17,9 +17,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The member's addresses, according to its options and this machine's network. Never loopback for remote nodes. */
+/**
+ * Chooses the member's addresses from its options and this machine's network. It never announces loopback to remote
+ * nodes.
+ */
 record MemberAddresses(AgentOptions options, NodeList nodes) {
-    /** For a member whose application answers heartbeats. The options name its address. */
+    /** Returns the selector for a member whose application answers heartbeats, at the address in the options. */
     AddressSelector ofApplication() {
         return remoteNodes -> {
             String heartbeatAddress = ofApplicationHeartbeats();
@@ -73,7 +76,7 @@ record MemberAddresses(AgentOptions options, NodeList nodes) {
                 : options.address().map(_ -> "--address");
     }
 
-    /** For an agent that answers heartbeats itself. Its sockets follow the chosen address. Not thread-safe. */
+    /** Chooses the address of an agent that answers heartbeats itself, and binds its sockets there. Not thread-safe. */
     final class AgentSockets implements AddressSelector, AutoCloseable {
         private final DatagramHandler handler;
         private final HttpProbes probes;

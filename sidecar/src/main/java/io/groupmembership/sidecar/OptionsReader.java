@@ -401,7 +401,7 @@ final class OptionsReader {
         return hostPort("--listen");
     }
 
-    /** Its host may be a wildcard. */
+    /** Reads an address to listen on, whose host may be a wildcard. */
     private Optional<HostPort> listenAddress(String flag) throws UsageException {
         String text = place(flag);
         if (text == null) {
@@ -430,7 +430,7 @@ final class OptionsReader {
         return text == null ? Optional.empty() : Optional.of(parse(flag, text));
     }
 
-    /** For a part of an option's value. */
+    /** Parses an address that is a part of an option's value. */
     HostPort hostPort(String flag, String text) throws UsageException {
         return parse(flag, bracketed(text));
     }

@@ -22,7 +22,7 @@ record SupervisionOptionsReader(OptionsReader given) {
     private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
     private static final int MAX_FAILURES = 100;
 
-    /** It must fit into the launcher's first message. */
+    /** The maximum length of the stop command, which must fit into the first message to the launcher. */
     private static final int STOP_COMMAND_CHARACTERS = 2_000;
 
     /** The scheme, the host with its port, and the rest. */
@@ -55,7 +55,7 @@ record SupervisionOptionsReader(OptionsReader given) {
                 duration("--hold", Duration.ZERO)));
     }
 
-    /** The stop time. */
+    /** Returns the stop time if {@code --per-shard} is set. */
     Optional<Duration> perShard() throws UsageException {
         if (!given.isSet("--per-shard")) {
             refuseWithout("--per-shard", "--move-failing");

@@ -62,12 +62,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheBoardKeepsTheState() {
+    void onlyTheOwnerOfTheLockKeepsTheState() {
         fields().that()
                 .haveRawType(AgentState.class)
-                .and()
-                .areDeclaredInClassesThat()
-                .resideOutsideOfPackage("..rules")
                 .should()
                 .beDeclaredIn(LockedAgentState.class)
                 .check(AGENT);

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** For a member whose application answers heartbeats itself. The agent asks it as a node would. */
+/** Probes an application that answers heartbeats itself, in the same way as a node would. */
 public final class ApplicationHeartbeats implements HeartbeatTarget {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -45,7 +45,10 @@ public final class ApplicationHeartbeats implements HeartbeatTarget {
         }
     }
 
-    /** Behind NAT, the nodes may reach an address that the agent can't. */
+    /**
+     * Whether the address is remote and the agent can't reach it. Behind NAT, the nodes may reach an address that the
+     * agent can't.
+     */
     private boolean isBeyondReach() {
         try {
             if (HeartbeatEndpoint.areRemote(List.of(place))) {

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How to check the application. */
+/** The options of {@code --check}: how, and how often, the application is checked. */
 public record CheckOptions(Target target, Duration interval, Duration timeout, int failures, Duration start)
         implements HealthCheckTiming {
-    /** What passes. */
+    /** What the check calls or runs. */
     public sealed interface Target {
         /**
-         * A status of 2xx.
+         * A GET request, which passes with a status of 2xx.
          *
          * @param path with the query
          * @param hostName for the Host header and the certificate, instead of the place's
@@ -20,10 +20,10 @@ public record CheckOptions(Target target, Duration interval, Duration timeout, i
         record Http(boolean tls, HostPort place, String path, Optional<String> hostName, Optional<Path> ca)
                 implements Target {}
 
-        /** An accepted connection. */
+        /** A TCP connection, which passes if it is accepted. */
         record Tcp(HostPort place) implements Target {}
 
-        /** An exit code of 0. */
+        /** A shell command, which passes with an exit code of 0. */
         record Command(String script) implements Target {}
     }
 }

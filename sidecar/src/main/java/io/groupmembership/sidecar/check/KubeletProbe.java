@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
- * An HTTP or TCP probe by the kubelet's rules (pkg/probe/http in Kubernetes): a status from 200 to 399 passes, redirects
- * are followed on the same host only, and certificates are not verified.
+ * An HTTP or TCP probe by the kubelet's rules (pkg/probe/http in Kubernetes): a status from 200 to 399 passes,
+ * redirects are followed on the same host only, and certificates are not verified.
  */
 public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warnings) implements Probe {
     private static final Pattern ORIGIN = Pattern.compile("([A-Za-z]+:)?//[^/?#]*");
@@ -29,7 +29,7 @@ public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warning
     private static final int BODY_BYTES = 10 * 1024;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    /** Set up at the first use, because that is slow. */
+    /** Holds the TLS transport. It is created at its first use, because that is slow. */
     private static final class Tls {
         static final NodeTransport TRANSPORT = NodeTransport.unverified();
     }
@@ -111,7 +111,10 @@ public record KubeletProbe(DeclaredProbe.Target target, Consumer<String> warning
         }
     }
 
-    /** Go accepts characters in a URL that Java refuses. Each character of a header stands for one byte. */
+    /**
+     * Parses the target of a redirect. Go accepts characters in a URL that Java refuses. Each character of a header
+     * stands for one byte.
+     */
     private static URI escaped(String location) {
         Matcher origin = ORIGIN.matcher(location);
         int end = origin.lookingAt() ? origin.end() : 0;

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
-/** One look at the application, within a time limit. */
+/** Checks the application once, within a timeout. */
 @FunctionalInterface
 public interface Probe {
     /** @throws IOException if the application fails, with the reason */
@@ -74,7 +74,7 @@ public interface Probe {
         };
     }
 
-    /** Servers log an error if the client closes the connection early. */
+    /** Reads the start of the body, because servers log an error if the client closes the connection early. */
     private static void readSome(HttpCall call) {
         try {
             byte[] _ = call.bodyOfAtMost(16 * 1024);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the agent's JSON. Ignores unknown fields, because nodes may be newer. */
 public final class ClusterJson {
-    /** Members choose their metadata keys, so a cache of field names could grow without limit. */
+    /** It caches no field names: members choose their metadata keys, so the cache could grow without limit. */
     private static final JsonFactory FACTORY = new JsonFactoryBuilder()
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)

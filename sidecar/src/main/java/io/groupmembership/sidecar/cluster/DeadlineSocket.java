@@ -9,8 +9,8 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 
 /**
- * A socket with one time limit for all reads together, including those of TLS. So a server can't gain time by sending
- * its data byte by byte.
+ * A socket with one deadline for all reads together, including those of TLS. So a server can't gain time by sending its
+ * data byte by byte.
  */
 final class DeadlineSocket extends Socket {
     private long deadlineNanos;
@@ -40,7 +40,7 @@ final class DeadlineSocket extends Socket {
         return new DeadlineInputStream(super.getInputStream());
     }
 
-    /** Reads from the connection with the limit that applies when a read begins. */
+    /** Reads from the connection with the timeout that applies when a read begins. */
     private final class DeadlineInputStream extends FilterInputStream {
         DeadlineInputStream(InputStream in) {
             super(in);

@@ -31,8 +31,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 exchange (RFC 9112), with a time limit for the whole exchange, whatever the server
- * does.
+ * One HTTP/1.1 exchange (RFC 9112), with a timeout for the whole exchange, whatever the server does.
  *
  * <p>Java's own clients are unsuitable: HttpURLConnection only limits single reads, may repeat a POST by itself, and
  * can't be closed while another thread reads from it. java.net.http needs too many threads and too much memory for an
@@ -67,7 +66,7 @@ public final class HttpCall implements Closeable {
     private int status;
     private InputStream body = InputStream.nullInputStream();
 
-    /** For plain text. */
+    /** Creates a call without TLS. */
     public HttpCall(HostPort node) {
         this(new ServerUrl(false, node), NodeTransport.PLAIN);
     }
@@ -96,13 +95,16 @@ public final class HttpCall implements Closeable {
         this.lookup = lookup;
     }
 
-    /** Only for a request that may arrive twice: it is sent again if the server has closed the spare connection. */
+    /**
+     * Makes this call use the kept connection. The request must be idempotent, because it is sent again if the server
+     * has closed that connection.
+     */
     HttpCall reusing(KeepAliveConnection connection) {
         keepAlive = Optional.of(connection);
         return this;
     }
 
-    /** For an application's response: cuts long lines, and skips folded ones and those beyond the limit. */
+    /** Accepts the headers of any application: cuts long lines, and skips folded ones and those beyond the limit. */
     public void acceptLargeHeaders() {
         acceptsLargeHeaders = true;
     }
@@ -136,7 +138,7 @@ public final class HttpCall implements Closeable {
     }
 
     /**
-     * The same with a body of any kind, which the request's headers must describe. Writing a large one may block, and
+     * Sends a request with a body of any kind, which its headers must describe. Writing a large body may block, and
      * only {@link #close} ends that.
      */
     public void send(NodeRequest request, byte[] value, Duration connectTimeout, Duration timeout) throws IOException {
@@ -322,7 +324,7 @@ public final class HttpCall implements Closeable {
         return end > 0 && line.charAt(end - 1) == '\r' ? line.substring(0, end - 1) : line.toString();
     }
 
-    /** Replaces the limit of {@link #send} for the body, by {@link System#nanoTime}. */
+    /** Replaces the timeout of {@link #send} with a deadline for the body, by {@link System#nanoTime}. */
     public void setDeadline(long endNanos) {
         current().setDeadline(endNanos);
     }
@@ -406,7 +408,7 @@ public final class HttpCall implements Closeable {
         }
     }
 
-    /** Ends the call of another thread, if there is one. */
+    /** Closes a call, if there is one, and ignores errors. Another thread may be using it. */
     public static void abort(@Nullable HttpCall call) {
         try {
             if (call != null) {

@@ -24,7 +24,7 @@ public final class NodeList {
     private volatile Supplier<Optional<HelloHint>> hint = Optional::empty;
     private volatile UnaryOperator<NodeRequest> signer = UnaryOperator.identity();
 
-    /** For nodes that use plain text. */
+    /** Creates a list of nodes that don't use TLS. */
     public NodeList(List<HostPort> nodes, RandomGenerator random) {
         this(new ServerUrls(false, nodes).urls(), NodeTransport.PLAIN, random);
     }
@@ -48,7 +48,7 @@ public final class NodeList {
                 .reusing(keepAlive);
     }
 
-    /** Sets what tells a busy node whether a {@link #idempotentCall} can wait. */
+    /** Sets the source of the hint that tells a busy node whether an {@link #idempotentCall} can wait. */
     public void setHint(Supplier<Optional<HelloHint>> newHint) {
         hint = newHint;
     }
@@ -62,7 +62,7 @@ public final class NodeList {
         keepAlive.close();
     }
 
-    /** Sets what adds the member's proof to the requests of later calls. */
+    /** Sets the function that signs the requests of later calls. */
     public void setSigner(UnaryOperator<NodeRequest> newSigner) {
         signer = newSigner;
     }

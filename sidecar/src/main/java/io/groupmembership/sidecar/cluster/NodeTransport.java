@@ -77,7 +77,7 @@ public final class NodeTransport {
     }
 
     /**
-     * For the check of an application, which may offer only TLS 1.2, and gets no credentials.
+     * Creates a transport for checking an application, which may offer only TLS 1.2, and gets no credentials.
      *
      * @param ca the CAs to trust; those of the Java runtime if this is empty
      */
@@ -93,7 +93,7 @@ public final class NodeTransport {
         }
     }
 
-    /** For a pod's probes, which the kubelet would send without looking at the certificate. */
+    /** Creates a transport for a pod's probes. Like the kubelet, it does not verify certificates. */
     public static NodeTransport unverified() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");

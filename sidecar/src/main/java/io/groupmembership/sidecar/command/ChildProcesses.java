@@ -50,9 +50,9 @@ public final class ChildProcesses {
     }
 
     /**
-     * Runs a shell script, and then kills what is left of it. Returns its exit code; empty after the time limit.
+     * Runs a shell script, and then kills what is left of it. Returns its exit code; empty after the timeout.
      *
-     * @param grace between SIGTERM and SIGKILL if the agent is killed
+     * @param grace the time between SIGTERM and SIGKILL if the agent is killed
      */
     public static Optional<Integer> runScript(
             String script, Map<String, String> environment, Duration timeout, Duration grace)

@@ -14,18 +14,18 @@ import java.util.Objects;
 /**
  * The variables of a command: those that the agent was given, byte for byte, and the agent's own.
  *
- * <p>The script that starts the agent changes a few for Java's sake. For each, {@code GM_GIVEN_NAME} has what it was: an
- * equals sign and the value, or nothing if it was not set.
+ * <p>The script that starts the agent changes a few for Java's sake. For each, {@code GM_GIVEN_NAME} has what it was:
+ * an equals sign and the value, or nothing if it was not set.
  */
 final class CommandEnvironment {
-    /** How Java has decoded the arguments. */
+    /** The charset with which Java has decoded the arguments. */
     static final Charset ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
     private static final String GIVEN = "GM_GIVEN_";
 
     private CommandEnvironment() {}
 
-    /** As NAME=value. */
+    /** Returns a command's variables, with these added, as NAME=value. */
     static List<byte[]> with(Map<String, String> added) {
         Map<String, String> variables = new LinkedHashMap<>();
         for (String entry : given()) {
@@ -41,7 +41,7 @@ final class CommandEnvironment {
         return entries;
     }
 
-    /** Those of the agent itself, as NAME=value. */
+    /** Returns the variables of the agent itself, as NAME=value. */
     static List<byte[]> unchanged() {
         return given().stream()
                 .filter(entry -> !entry.isEmpty())
@@ -59,7 +59,7 @@ final class CommandEnvironment {
         }
     }
 
-    /** One character for each byte. */
+    /** Reads the agent's variables, with one character for each byte. */
     private static List<String> given() {
         try (InputStream in = new FileInputStream("/proc/self/environ")) {
             return List.of(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).split("\0", -1));

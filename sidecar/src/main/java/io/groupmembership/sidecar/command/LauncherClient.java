@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A command whose parent is a launcher. The launcher sends all signals, and keeps the deadlines whatever happens to the
- * agent. If the launcher is killed, this kills the command at once. Times are those of the boot clock.
+ * Starts a command through a launcher, and exchanges messages with it. The launcher sends all signals, and keeps the
+ * deadlines whatever happens to the agent. If the launcher is killed, this kills the command at once. Times are those
+ * of the boot clock.
  */
 final class LauncherClient implements CommandRun.Launcher {
     /** A stop command must finish even if its output is closed. A launcher does the same when it starts one. */
@@ -57,7 +58,10 @@ final class LauncherClient implements CommandRun.Launcher {
         }
     }
 
-    /** Before the command: at a limit of processes, it must not run without a thread that follows it. */
+    /**
+     * Starts the thread that reads the launcher's messages. It starts first, so that a limit on processes can't leave
+     * the command running without it.
+     */
     private void startReader(CompletableFuture<Boolean> hasStarted) throws IOException {
         try {
             Thread.ofPlatform().name("command").daemon().stackSize(256 * 1024).start(() -> {

@@ -31,7 +31,10 @@ final class LauncherExecutable {
         }
     }
 
-    /** The agent may have no directory to write to, or none from which programs may run. */
+    /**
+     * Copies the launcher into a file in memory. The agent may have no directory to write to, or none from which
+     * programs may run.
+     */
     private static File inMemory(InputStream program) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             int descriptor = Libc.call("memfd_create", arena.allocateFrom(NAME).address(), MFD_CLOEXEC);

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent's children on Linux, which are all launchers. The agent is a subreaper, so the processes of a launcher that is
- * killed become its children too. Thread-safe.
+ * The agent's children on Linux, which are all launchers. The agent is a subreaper, so the processes of a launcher that
+ * is killed become its children too. Thread-safe.
  */
 final class LauncherProcesses {
     private static final int PR_SET_CHILD_SUBREAPER = 36;
@@ -34,7 +34,7 @@ final class LauncherProcesses {
     /** Children that must not be killed as strays: the launchers, and processes inherited through exec. */
     private static final Set<Long> KNOWN = new HashSet<>();
 
-    /** Null until it is prepared. */
+    /** The launcher's executable; null before {@link #prepare}. */
     private static @Nullable File program;
 
     private LauncherProcesses() {}
@@ -59,7 +59,7 @@ final class LauncherProcesses {
         return Optional.empty();
     }
 
-    /** Returns the pid. The launcher inherits the socket, which this closes. */
+    /** Starts a launcher, and returns its pid. The launcher inherits the socket, which is closed in this process. */
     static long start(int socket, List<String> command, Map<String, String> environment) throws IOException {
         // unlike the original, a duplicate stays open across exec
         int inherited = Libc.call("dup", socket);
@@ -101,7 +101,7 @@ final class LauncherProcesses {
         }
     }
 
-    /** Call this once a launcher has closed its socket, or has nothing to look after. */
+    /** Kills and reaps a launcher. Call this once it has closed its socket, or has nothing left to supervise. */
     static void reap(long launcher) {
         Libc.call("kill", launcher, SIGKILL);
         Libc.call("waitpid", launcher, 0, 0);
@@ -110,7 +110,9 @@ final class LauncherProcesses {
         }
     }
 
-    /** Kills what launchers have left behind: each process becomes a child when its parent ends. Returns the survivors. */
+    /**
+     * Kills what launchers have left behind: each process becomes a child when its parent ends. Returns the survivors.
+     */
     static Set<Long> killStrays() throws InterruptedException {
         long begunNanos = System.nanoTime();
         Set<Long> strays = killChildren();
@@ -131,7 +133,10 @@ final class LauncherProcesses {
         return strays;
     }
 
-    /** The kernel's list has those that hidepid hides, but not every kernel has that list. */
+    /**
+     * Lists the children from two sources. The kernel's list has those that hidepid hides, but not every kernel has
+     * that list.
+     */
     private static Set<Long> children() {
         Set<Long> children = listedChildren();
         ProcessHandle.current().children().forEach(child -> children.add(child.pid()));

@@ -41,7 +41,7 @@ final class LauncherSocket {
         }
     }
 
-    /** Never waits. A launcher that somebody has stopped is continued. */
+    /** Sends a message without blocking, and SIGCONT in case somebody has stopped the launcher. */
     synchronized void send(String message) {
         if (!closed) {
             byte[] bytes = message.getBytes(CommandEnvironment.ENCODING);

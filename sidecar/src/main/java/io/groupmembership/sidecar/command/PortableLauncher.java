@@ -14,11 +14,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** A command on another system than Linux. Its processes are those that still descend from the first one. */
+/**
+ * Runs a command on systems other than Linux, which have no native launcher. It finds only the processes that still
+ * descend from the first one.
+ */
 final class PortableLauncher implements CommandRun.Launcher {
     private static final long POLL_NANOS = 20_000_000;
 
-    /** Ends them if the agent is killed, which ends the input. */
+    /**
+     * A shell script that ends the command's processes if the agent is killed. It notices that by the end of its input.
+     */
     private static final String GUARD = """
             trap '' HUP INT QUIT TERM TSTP
             read -r _ && exit
@@ -30,12 +35,12 @@ final class PortableLauncher implements CommandRun.Launcher {
     private final Process first;
     private final Process guard;
 
-    /** They may have lost their parent since. */
+    /** The command's processes that were found so far. Some may have lost their parent since. */
     private final Set<ProcessHandle> seen = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Long> killAtNanos = new CompletableFuture<>();
 
-    /** @param grace between SIGTERM and SIGKILL if the agent is killed */
+    /** @param grace the time between SIGTERM and SIGKILL if the agent is killed */
     PortableLauncher(CommandSpec spec, Duration grace, Consumer<CommandRun.Status> reports) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(spec.command()).inheritIO();
         CommandEnvironment.restore(builder.environment());
@@ -83,7 +88,7 @@ final class PortableLauncher implements CommandRun.Launcher {
                 first.isAlive() ? CommandRun.KILLED : first.exitValue(), Optional.empty()));
     }
 
-    /** Only stops it: on these systems, no command has a deadline. */
+    /** Begins to stop the command. On these systems, no command has a deadline for any other reason. */
     @Override
     public void setDeadlines(long terminateAtNanos, long newKillAtNanos) {
         killAtNanos.complete(newKillAtNanos);

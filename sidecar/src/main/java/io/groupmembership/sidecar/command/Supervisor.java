@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** The process that says goodbye if the agent is killed. {@code launcher/supervisor.c} explains when. */
+/** The process that releases the member's lease if the agent is killed. {@code launcher/supervisor.c} explains when. */
 public final class Supervisor {
-    /** The first argument of the agent's program for that. An older release refuses it, and so starts no command. */
+    /**
+     * The first argument that makes the agent's program only release a lease. An older version refuses it, and so
+     * starts no command.
+     */
     public static final String RELEASE_OPTION = "--goodbye";
 
     private static final int LOCK_SH = 1;
@@ -55,7 +58,10 @@ public final class Supervisor {
                         List.of("--supervise", Integer.toString(promiseFd)), CommandEnvironment.unchanged()));
     }
 
-    /** The agent's own command line, so that it finds the nodes in the same way. */
+    /**
+     * Builds the command that releases the lease from the agent's own command line, so that it finds the nodes in the
+     * same way.
+     */
     private static byte[] releaseCommand(List<String> arguments) throws IOException {
         List<String> line;
         try (InputStream in = new FileInputStream("/proc/self/cmdline")) {
@@ -78,12 +84,12 @@ public final class Supervisor {
         return path(promiseFd);
     }
 
-    /** The same launch, whose runs this supervisor waits for. */
+    /** Returns a copy of the spec whose runs this supervisor waits for. */
     public CommandSpec supervised(CommandSpec spec) {
         return new CommandSpec(spec.command(), spec.environment(), spec.stop(), promiseFd);
     }
 
-    /** The agent exits in order, and has said whatever there was to say. */
+    /** Ends the supervisor without a lease release, as when the agent has left by itself. */
     public synchronized void dismiss() {
         if (!dismissed) {
             dismissed = true;

@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Processes a datagram from any path, which results in an answer, a longer lease, or nothing.
  *
- * <p>A datagram only has an effect if a node sent it to this member and its current incarnation, sealed with a key of
- * that incarnation; the {@link MemberHeartbeat} of its seat then decides what to do. All others are counted and dropped: the address
- * may have belonged to somebody else a minute ago, and answering strangers would let them use this agent for attacks on
- * others. An answer is as large as its request.
+ * <p>A datagram only has an effect if a node sent it to this member and its current incarnation, signed with a key of
+ * that incarnation; the {@link MemberHeartbeat} of its seat then decides what to do. All others are counted and
+ * dropped: the address may have belonged to somebody else a minute ago, and answering strangers would let them use this
+ * agent for attacks on others. An answer is as large as its request.
  *
  * <p>A datagram for this member with an unknown key triggers a request for the key, but not too often, because anybody
- * can send such a datagram. The board's lock guards its state.
+ * can send such a datagram. The lock of the {@link LockedAgentState} guards this object too.
  */
 public final class DatagramHandler implements HeartbeatTarget {
     private static final long KEY_REQUEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** A ping asks for a repeat after a fifth of the interval. */
+    /** A ping asks for its ack to be resent after a fifth of the interval. */
     private static final int REPEATS_IN_AN_INTERVAL = 5;
 
     /** The way back to the sender of a datagram. */
@@ -47,7 +47,7 @@ public final class DatagramHandler implements HeartbeatTarget {
         }
     }
 
-    /** The ack that one seat may need again. */
+    /** The last ack to one monitor, kept in case it must be resent. */
     private static final class LastAck {
         private final Datagram datagram = new Datagram();
         private @Nullable ReturnPath path;
@@ -111,7 +111,7 @@ public final class DatagramHandler implements HeartbeatTarget {
         return receive(received, answer, new ReturnPath.Udp(sender)) == DatagramResult.ANSWERED;
     }
 
-    /** @param answer receives the sealed answer, if there is one */
+    /** @param answer receives the signed answer, if there is one */
     DatagramResult receive(Datagram received, Datagram answer, ReturnPath from) {
         DatagramResult result = state.apply(agent -> handle(agent, received, answer, from));
         counts.add(result);
@@ -172,7 +172,7 @@ public final class DatagramHandler implements HeartbeatTarget {
         return result;
     }
 
-    /** The time until an ack must be repeated; 0 or less if it is due, and {@link Long#MAX_VALUE} if there is none. */
+    /** The time until an ack must be resent; 0 or less if it is due, and {@link Long#MAX_VALUE} if there is none. */
     long nanosUntilResend() {
         return state.apply(_ -> earliestResend());
     }
@@ -187,7 +187,7 @@ public final class DatagramHandler implements HeartbeatTarget {
         return nanos;
     }
 
-    /** If an ack must be repeated, writes it to {@code ack}, sealed, and returns its path; otherwise returns null. */
+    /** If an ack must be resent, writes it to {@code ack}, signed, and returns its path; otherwise returns null. */
     @Nullable ReturnPath nextResend(Datagram ack) {
         return state.apply(agent -> Optional.ofNullable(resendIfDue(agent, ack)))
                 .orElse(null);

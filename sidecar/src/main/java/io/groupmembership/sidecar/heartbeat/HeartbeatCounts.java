@@ -7,19 +7,19 @@ import java.util.Map;
 public final class HeartbeatCounts {
     /** What happened to a datagram. */
     public enum DatagramResult {
-        /** Answered: a ping or a probe. */
+        /** It was a ping or a probe, and was answered. */
         ANSWERED,
         /** A confirmation that was accepted. */
         CONFIRMED,
-        /** Invalid length, version or type. */
+        /** Its length, version or type is invalid. */
         MALFORMED,
-        /** For another member or incarnation, or of a type that only members send. */
+        /** It is for another member or incarnation, or of a type that only members send. */
         MISADDRESSED,
-        /** Sealed with a key that this member does not have. */
+        /** It is signed with a key that this member does not have. */
         UNKNOWN_KEY,
-        /** The seal is not authentic. */
+        /** Its HMAC is wrong. */
         FORGED,
-        /** Authentic, but not newer than an earlier one. */
+        /** It is authentic, but not newer than an earlier one. */
         STALE
     }
 

@@ -79,7 +79,10 @@ public record HeartbeatEndpoint(InetSocketAddress bind, String host, int port) {
         return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 
-    /** Loopback only if no route to a node begins at another address. */
+    /**
+     * Returns the local address from which the nodes are reached. It is loopback only if all routes to them begin
+     * there.
+     */
     private static InetAddress addressToward(List<HostPort> nodes) throws IOException {
         IOException last = new UnknownHostException("no node");
         InetAddress loopback = null;

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the nodes' datagrams to {@link DatagramHandler} and sends its answers, on one thread. Uses UDP and, at the same
- * address, TCP. If another program uses the TCP port, and no requests need to be served there, uses only UDP.
+ * Passes the nodes' datagrams to {@link DatagramHandler} and sends its answers, on one thread. Uses UDP and, at the
+ * same address, TCP. If another program uses the TCP port, and no requests need to be served there, uses only UDP.
  */
 public final class HeartbeatResponder implements Closeable {
     private static final long RETRY_DELAY_NANOS = 100_000_000;
@@ -122,7 +122,7 @@ public final class HeartbeatResponder implements Closeable {
         }
     }
 
-    /** 0 means no time limit. */
+    /** Returns how long the selector may wait; 0 means no timeout. */
     private long waitMillis() {
         long tcpMillis = tcp == null ? 0 : tcp.waitMillis();
         long nanos = handler.nanosUntilResend();
@@ -133,7 +133,7 @@ public final class HeartbeatResponder implements Closeable {
         return tcpMillis == 0 ? millis : Math.min(millis, tcpMillis);
     }
 
-    /** Repeats unconfirmed acks, each over the same path as its ping. */
+    /** Resends unconfirmed acks, each over the same path as its ping. */
     private void resendAcks() throws IOException {
         for (ReturnPath path = handler.nextResend(out); path != null; path = handler.nextResend(out)) {
             switch (path) {
@@ -150,7 +150,7 @@ public final class HeartbeatResponder implements Closeable {
         }
     }
 
-    /** Remaining datagrams are handled after the next select. */
+    /** Handles a limited number of datagrams. The rest are handled after the next select. */
     private void receiveSome() throws IOException {
         for (int received = 0; received < DATAGRAMS_PER_PASS; received++) {
             SocketAddress from = channel.receive(in.toReceive());
@@ -166,8 +166,9 @@ public final class HeartbeatResponder implements Closeable {
     }
 
     /**
-     * The first ping usually overtakes the answer to the join, which has its key. If it were lost, the member would get
-     * its lease a fifth of an interval later. It passes all checks now, like a datagram that the network has delayed.
+     * Answers a ping that has overtaken the response to the join, which brings its key. That is usual, and dropping the
+     * ping would delay the first lease by a fifth of an interval. It goes through all checks now, like a datagram that
+     * the network has delayed.
      */
     private void answerEarlyPing() throws IOException {
         SocketAddress from = earlySender;

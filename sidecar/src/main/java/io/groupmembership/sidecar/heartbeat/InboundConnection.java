@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
  * A connection to the agent's port.
  *
  * <p>The rule: each kind of connection has its own limits for number and time. If there are too many of a kind,
- * unproven connections are closed first, and among equals the one that has been idle for longest. So a flood of
- * strangers only costs strangers their connections: a node proves itself with its first datagram, and a kubelet's
- * request is answered as soon as it arrives.
+ * unauthenticated connections are closed first, and among equals the one that has been idle for longest. So a flood of
+ * strangers only costs strangers their connections: a node authenticates itself with its first datagram, and a
+ * kubelet's request is answered as soon as it arrives.
  */
 final class InboundConnection {
     /** The purpose of a connection. */
@@ -25,7 +25,7 @@ final class InboundConnection {
         REQUEST(16, 5),
         /** An answered request; the rest of its data may still arrive. */
         ANSWERED(16, 1),
-        /** Datagrams. */
+        /** A monitor's connection, which carries heartbeat datagrams. */
         HEARTBEATS(16, 10);
 
         private final int max;
@@ -37,7 +37,10 @@ final class InboundConnection {
         }
     }
 
-    /** Longer than any useful interval. A monitor whose connection was closed opens another one. */
+    /**
+     * The idle timeout for a monitor. It exceeds any useful interval, and a monitor whose connection was closed
+     * reconnects.
+     */
     private static final long AUTHENTICATED_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     static final int MAX_REQUEST_BYTES = 2 * 1024;

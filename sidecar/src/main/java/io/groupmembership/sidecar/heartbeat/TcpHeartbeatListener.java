@@ -156,7 +156,7 @@ final class TcpHeartbeatListener implements Closeable {
         }
     }
 
-    /** Repeats an ack over the connection of its ping, if that still exists. */
+    /** Resends an ack over the connection of its ping, if that still exists. */
     void resend(InboundConnection connection, Datagram ack) {
         if (connections.contains(connection)) {
             try {
@@ -198,7 +198,6 @@ final class TcpHeartbeatListener implements Closeable {
         }
     }
 
-    /** Closes all connections. */
     void disconnectAll() {
         List.copyOf(connections).forEach(this::disconnect);
     }

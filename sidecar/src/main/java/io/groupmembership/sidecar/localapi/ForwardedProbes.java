@@ -20,11 +20,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves the probes that the webhook has pointed at the sidecar, as {@code /probes/CONTAINER/liveness} or {@code
- * …/readiness}. It has a port of its own, because it waits for the application, which the heartbeat port must never do.
+ * Serves the probes that the webhook has pointed at the sidecar, as {@code /probes/CONTAINER/liveness} or
+ * {@code …/readiness}. It has a port of its own, because it waits for the application, which the heartbeat port must
+ * never do.
  *
- * <p>The kubelet calls the pod's address. The launcher calls loopback, and only there may results of commands be reported.
- * It also asks there which commands to try at a {@code start}, and whether to run the {@code prestop} hook.
+ * <p>The kubelet calls the pod's address. The launcher calls loopback, and only there may results of commands be
+ * reported. It also asks there which commands to try at a {@code start}, and whether to run the {@code prestop} hook.
  */
 public final class ForwardedProbes implements Closeable {
     private static final Pattern PATH = Pattern.compile("/probes/([a-z0-9-]+)/(liveness|readiness|start|prestop)");
@@ -126,7 +127,7 @@ public final class ForwardedProbes implements Closeable {
         return onResult(attempt, failure);
     }
 
-    /** The kubelet's event has only the status, so the reason goes into the log. */
+    /** Sends the verdict. The kubelet's event has only the status, so the reason goes into the log. */
     private void send(PodProbes.Verdict verdict, HttpListener.Request request, ResponseWriter response)
             throws IOException {
         verdict.failure().ifPresent(reason -> errors.warnThrottled(request.path() + " fails: " + reason));

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A minimal HTTP/1.1 server: one request per connection. The number of connections is limited. Each
- * has its own thread and a time limit, whatever its client does.
+ * A minimal HTTP/1.1 server: one request per connection. The number of connections is limited. Each has its own thread
+ * and a timeout, whatever its client does.
  *
  * <p>The JDK's own server would take 4 MB more memory per agent, and more CPU time than the rest of an idle agent.
  */
@@ -56,7 +56,7 @@ final class HttpListener implements Closeable {
             return header("Last-Event-ID");
         }
 
-        /** Whether it comes from a web page, if it is not a GET. */
+        /** Whether the request comes from a web page. That can only be told for methods other than GET. */
         boolean isFromWebPage() {
             return header("Origin").isPresent();
         }
@@ -80,7 +80,7 @@ final class HttpListener implements Closeable {
     /**
      * Binds the port and starts to serve. Port 0 means any free port.
      *
-     * @param responseTimeout the time limit for a response, which is then cut off
+     * @param responseTimeout the timeout for a response, which is then cut off
      */
     HttpListener(InetSocketAddress address, int maxConnections, Duration responseTimeout, Handler handler)
             throws IOException {
@@ -117,7 +117,7 @@ final class HttpListener implements Closeable {
         }
     }
 
-    /** Needs no thread: the answer fits the buffer of a new socket. */
+    /** Answers with 429. That needs no thread, because the response fits the buffer of a new socket. */
     private void refuse(Socket connection) {
         try {
             ResponseWriter response = new ResponseWriter(connection.getOutputStream());

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
  * The API for the agent's own application. It answers at once from the agent's own state, and forwards questions about
  * the group to a node, because a copy of the view in the agent could be out of date.
  *
- * <p>At most {@value #MAX_CONNECTIONS} connections, of which {@value #MAX_WATCHES} may watch the group. A watcher that stops
- * reading is disconnected after an hour like all others, and can resume with Last-Event-ID.
+ * <p>At most {@value #MAX_CONNECTIONS} connections, of which {@value #MAX_WATCHES} may watch the group. A watcher that
+ * stops reading is disconnected after an hour like all others, and can resume with Last-Event-ID.
  */
 public final class LocalApi implements Closeable {
     static final int MAX_CONNECTIONS = 64 + PassThroughProxy.MAX_CALLS + PassThroughProxy.MAX_STREAMS;
@@ -46,7 +46,7 @@ public final class LocalApi implements Closeable {
     private final MemberPaths paths;
     private final NodeList nodes;
 
-    /** Without pass-through. */
+    /** Starts to serve without pass-through. */
     public LocalApi(InetSocketAddress address, LockedAgentState state, MemberPaths paths, NodeList nodes)
             throws IOException {
         this(address, state, paths, nodes, false);
@@ -153,7 +153,10 @@ public final class LocalApi implements Closeable {
         }
     }
 
-    /** The group of a first member does not exist before its join, which may in turn wait for this answer. */
+    /**
+     * Forwards the node's view, or an empty one if the group does not exist yet. The first member's join creates the
+     * group, and that join may be waiting for this response.
+     */
     private void forwardView(ResponseWriter response, HttpCall call) throws IOException {
         if (call.status() != 404 || state.snapshot().incarnation() != 0) {
             response.forward(call, "application/json");
@@ -226,7 +229,7 @@ public final class LocalApi implements Closeable {
         }
     }
 
-    /** Whether the node's response is final. Otherwise, try another node. */
+    /** Sends the request to one node. Returns whether its response is final; otherwise, try another node. */
     private boolean trySend(HttpCall call, NodeRequest request, boolean isLastNode) {
         try {
             ForwardingTimeouts.send(call, request, new byte[0], isLastNode);

@@ -14,14 +14,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The parameters of {@code /v1/self} and {@code /v1/shards}. Unknown ones are ignored, so that newer applications work with this agent. */
+/**
+ * The parameters of {@code /v1/self} and {@code /v1/shards}. Unknown ones are ignored, so that newer applications work
+ * with this agent.
+ */
 final class LocalApiQuery {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_TIMEOUT_SECONDS = 3_000;
     /** Tolerance, because clocks have a limited resolution: a new process may seem to start slightly in the future. */
     private static final Duration MAX_AHEAD = Duration.ofSeconds(1);
 
-    /** Its message names the parameter. */
+    /** A parameter is invalid. The message names it. */
     static final class InvalidException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -52,7 +55,7 @@ final class LocalApiQuery {
         return get(name, "true|false", "true or false").equals(Optional.of("true"));
     }
 
-    /** {@link Promises#UNNAMED} if there is none. */
+    /** Returns the reader's name, or {@link Promises#UNNAMED} if there is none. */
     String reader() throws InvalidException {
         return name("reader").orElse(Promises.UNNAMED);
     }
@@ -105,7 +108,7 @@ final class LocalApiQuery {
         return capacity;
     }
 
-    /** An empty value is like none, so that a client's first request can be like the others. */
+    /** Reads a version. An empty value counts as none, so that a client's first request can look like the others. */
     OptionalLong version(String name) throws InvalidException {
         return get(name, "[0-9]{0,18}", "the version of an answer").stream()
                 .filter(text -> !text.isEmpty())
@@ -113,7 +116,7 @@ final class LocalApiQuery {
                 .findFirst();
     }
 
-    /** "member" or "leader". */
+    /** Returns what the request waits for: "member" or "leader". */
     Optional<String> waitsFor() throws InvalidException {
         Optional<String> goal = get("wait", "member|leader", "member or leader");
         if (goal.isPresent() && watches()) {
@@ -134,8 +137,8 @@ final class LocalApiQuery {
     }
 
     /**
-     * A value that is not a number is ignored, as in earlier releases. So is any value outside a pod, where the
-     * application may have another clock.
+     * Returns when the caller's run of the application started. A value that is not a number is ignored, as in earlier
+     * releases. So is any value outside a pod, where the application may have another clock.
      */
     OptionalLong startedNanos(AgentSettings settings, long nowNanos) throws InvalidException {
         String text = values.getOrDefault("started", "");

@@ -23,8 +23,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Passes an application's requests on to the nodes, with the agent's identity. The nodes decide what that identity may
  * do. Unless the user has allowed it, only reads of the agent's own group pass.
  *
- * <p>Heartbeats must not suffer, so the load is bounded: {@value #MAX_ACTIVE} requests at a time shake hands or hold a
- * value in memory, and responses are never kept. The connections for the agent's own paths are separate from these.
+ * <p>Heartbeats must not suffer, so the load is bounded: {@value #MAX_ACTIVE} requests at a time do a TLS handshake or
+ * hold a value in memory, and responses are never kept. The connections for the agent's own paths are separate from
+ * these.
  */
 final class PassThroughProxy {
     static final int MAX_CALLS = 16;
@@ -66,7 +67,7 @@ final class PassThroughProxy {
         this.isOnLoopback = isOnLoopback;
     }
 
-    /** A response of the agent itself. */
+    /** An error response that comes from the agent itself, and not from a node. */
     private static final class Refusal extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -109,7 +110,10 @@ final class PassThroughProxy {
         }
     }
 
-    /** A page can make its own name resolve to loopback, but its requests then carry that name. */
+    /**
+     * Refuses other machines, proxies and web pages. A page can make its own name resolve to loopback, but its requests
+     * then carry that name.
+     */
     private void checkCaller(HttpListener.Request request) throws Refusal {
         if (!isOnLoopback) {
             throw new Refusal(403, "forbidden", "the agent passes requests on only if --listen is a loopback address");
@@ -167,7 +171,7 @@ final class PassThroughProxy {
         return new NodeRequest(method, path + query, headers, null);
     }
 
-    /** A line feed would begin another header, or another request. */
+    /** Refuses text that is not printable ASCII, because a line feed would begin another header or request. */
     private static String printable(String field, String text) throws Refusal {
         if (text.chars().anyMatch(c -> c < ' ' || c > '~')) {
             throw new Refusal(400, "invalid", field + " must be printable ASCII");
@@ -245,7 +249,7 @@ final class PassThroughProxy {
         return new Refusal(429, "overloaded", "the agent is busy with other requests of its application");
     }
 
-    /** Sends a write only once: the application must learn if its outcome is unknown, and can repeat it with its key. */
+    /** Sends a write only once: the application must learn if its outcome is unknown, and can retry it with its key. */
     private HttpCall sendToNodes(
             NodeRequest request, byte[] value, CompletableFuture<Boolean> mayClose, ResponseWriter response)
             throws IOException, Refusal {

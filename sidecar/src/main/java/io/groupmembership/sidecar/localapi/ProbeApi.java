@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The API for whatever monitors the agent's process, such as a balancer, or a kubelet, which can't reach a pod's loopback address. It
- * only answers yes or no, because others can reach it too. Its answers promise nothing, so polls delay no handover.
+ * The API for whatever monitors the agent's process, such as a balancer, or a kubelet, which can't reach a pod's
+ * loopback address. It only answers yes or no, because others can reach it too. Its answers promise nothing, so polls
+ * delay no handover.
  */
 public final class ProbeApi implements Closeable {
     static final List<String> PATHS = List.of("/healthz", "/readyz", "/serving", "/leader");

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** An HTTP/1.1 response, sent as a whole or in chunks. Each write is one packet if possible. */
+/** Writes an HTTP/1.1 response, as a whole or in chunks. Each write is one packet if possible. */
 final class ResponseWriter {
     private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -23,7 +23,7 @@ final class ResponseWriter {
     private boolean withBody = true;
     private boolean knowsChunks = true;
 
-    /** For a response that is complete at once. */
+    /** Creates a writer for a response that is complete at once. */
     ResponseWriter(OutputStream out) {
         this(out, InputStream.nullInputStream(), _ -> {});
     }
@@ -38,7 +38,7 @@ final class ResponseWriter {
         this.in = in;
     }
 
-    /** Replaces the time limit for the rest of this exchange. */
+    /** Replaces the timeout for the rest of this exchange. */
     void setTimeout(Duration time) {
         timeoutSetter.accept(time);
     }
@@ -73,12 +73,12 @@ final class ResponseWriter {
         return this;
     }
 
-    /** For HEAD. */
+    /** Leaves out the body, as HEAD requires. */
     void omitBody() {
         withBody = false;
     }
 
-    /** For HTTP/1.0: the body ends with the connection. */
+    /** Turns chunking off for HTTP/1.0, so that the body ends with the connection. */
     void omitChunks() {
         knowsChunks = false;
     }

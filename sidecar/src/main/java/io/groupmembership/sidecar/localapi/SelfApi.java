@@ -22,9 +22,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/self}: the member's state, at once, when it is as wanted, or with each change. */
+/**
+ * Serves {@code /v1/self}, the member's state. A client can read it, wait for a certain state, or watch its changes.
+ */
 final class SelfApi {
-    /** Streams and waiting requests. Leaves connections for watchers of the group and for acknowledgements. */
+    /**
+     * The maximum of streams and waiting requests. It leaves connections for the group's watchers and acknowledgements.
+     */
     static final int MAX_WAITING = 32;
 
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
@@ -187,7 +191,7 @@ final class SelfApi {
         }
     }
 
-    /** Empty after the time limit, or once the reader has ended. */
+    /** Waits for an answer. Returns empty after the timeout, or once the reader has ended. */
     private Optional<ReaderRegistry.Answer> await(
             ReaderRegistry.Reader reader, Supplier<Optional<ReaderRegistry.Answer>> due, Duration timeout)
             throws InterruptedException {
@@ -259,7 +263,7 @@ final class SelfApi {
         }
     }
 
-    /** For the launcher in a pod, which stops the command. */
+    /** Writes the deadlines and the signal with which the launcher in a pod stops the command. */
     private void writeDeadline(JsonGenerator json, ReaderRegistry.Answer answer) throws IOException {
         StopTime time = answer.stopTime();
         Long endsNanos = answer.self().leads() ? answer.self().leaseEndsNanos() : null;

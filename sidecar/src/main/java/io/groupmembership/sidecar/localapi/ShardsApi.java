@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
-/** {@code /v1/shards}: the shards that the application has. */
+/** Serves {@code /v1/shards}, where the application polls for its shards. */
 final class ShardsApi {
     static final String PATH = "/v1/shards";
     private static final int MAX_WAITING = 8;

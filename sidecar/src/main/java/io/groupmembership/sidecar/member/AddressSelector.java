@@ -5,7 +5,9 @@ import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
 import java.io.IOException;
 import java.util.List;
 
-/** Chooses the addresses that a join announces. It is asked before each join, because a machine's address may change. */
+/**
+ * Chooses the addresses that a join announces. It is asked before each join, because a machine's address may change.
+ */
 public interface AddressSelector {
     /**
      * @param remoteNodes the nodes that a node has named when it refused loopback; empty if none has

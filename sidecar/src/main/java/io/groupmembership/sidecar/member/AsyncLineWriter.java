@@ -24,7 +24,7 @@ public final class AsyncLineWriter {
         Thread.ofPlatform().name("output").daemon().stackSize(256 * 1024).start(this::writeAll);
     }
 
-    /** Returns at once. */
+    /** Queues a line, and returns at once. */
     public synchronized void print(String line) {
         if (waiting.size() == MAX_WAITING) {
             waiting.remove();
@@ -33,7 +33,7 @@ public final class AsyncLineWriter {
         notifyAll();
     }
 
-    /** Waits until every line is written, or until the time limit. */
+    /** Waits until every line is written, or until the timeout. */
     public synchronized void awaitWritten(Duration timeout) throws InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         long millis = timeout.toMillis();

@@ -41,7 +41,7 @@ final class JoinCalls {
     private final Map<String, String> metadata;
     private final AtomicBoolean isRepeating = new AtomicBoolean();
 
-    /** When the join was first requested, by two clocks. Its repetitions must have the same body. */
+    /** When the join was first requested, by the boot clock and the wall clock. Its retries must have the same body. */
     private long requestedNanos;
 
     private long requestedSeconds;
@@ -53,7 +53,7 @@ final class JoinCalls {
         this.metadata = metadata;
     }
 
-    /** Returns whether to try another node. */
+    /** Sends the join, and reports the result to its stage. Returns whether to try another node. */
     boolean send(HttpCall call, LifecycleAction.Join action) {
         JoinStage.Request join = action.request();
         JoinStage joinStage = action.joinStage();
@@ -91,7 +91,7 @@ final class JoinCalls {
         }
     }
 
-    /** Returns at once, and does nothing while an earlier repetition waits for its answer. Thread-safe. */
+    /** Repeats the join in the background, unless an earlier repetition still waits for its response. Thread-safe. */
     void repeat(JoinStage.Request join) {
         if (isRepeating.compareAndSet(false, true)) {
             Thread.ofPlatform().name("repeated-join").daemon().start(() -> {
@@ -106,7 +106,7 @@ final class JoinCalls {
         }
     }
 
-    /** 0 if there is no answer. */
+    /** Sends the join, and returns the HTTP status; 0 if there is no response. */
     private int statusOf(JoinStage.Request join) {
         try (HttpCall call = nodes.idempotentCall(nodes.current())) {
             call.send(request(join, System.currentTimeMillis() / 1_000), CONNECT_TIMEOUT, ATTEMPT_TIMEOUT);

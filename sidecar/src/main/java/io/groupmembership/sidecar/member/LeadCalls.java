@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Sends the requests that let the next member lead: those of the {@link Candidacy}, and late goodbyes. */
+/** Sends the requests that let the next member lead: those of the {@link Candidacy}, and lease releases. */
 final class LeadCalls {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -71,8 +71,8 @@ final class LeadCalls {
     }
 
     /**
-     * An older node refuses the token as an unknown field, and gets the request without it. All requests about one
-     * token have the same key, so even that node applies only the first of them.
+     * Gives up the lead. An older node refuses the token as an unknown field, and gets the request without it. All
+     * requests about one token have the same key, so even that node applies only the first of them.
      */
     private int giveUp(ServerUrl node, String member, long token) throws IOException {
         String key = keyPrefix + "-" + token;

@@ -19,10 +19,15 @@ public record LeaseReleaseCall(NodeList nodes, MemberPaths paths) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** No lease is longer. The record of an agent that was started before an upgrade has no valid end. */
+    /**
+     * The longest possible lease. A later end is invalid: it comes from an agent that was started before an upgrade.
+     */
     private static final Duration MAX_LEASE = Duration.ofMinutes(10);
 
-    /** For the supervisor: waits for the promises, and tries for a few seconds. Returns why it has failed. */
+    /**
+     * Waits until the promises have ended, and then tries for a few seconds. Returns why that has failed. The
+     * supervisor uses this.
+     */
     public Optional<String> sendAfter(PromiseRecord promise, LeaseClock clock) throws InterruptedException {
         while (clock.nanos() - promise.untilNanos() < 0) {
             clock.sleepUntil(promise.untilNanos());
@@ -30,7 +35,9 @@ public record LeaseReleaseCall(NodeList nodes, MemberPaths paths) {
         return sendUntil(promise, clock.nanos() + TIMEOUT.toNanos(), clock);
     }
 
-    /** If that has failed: keeps trying until the granted lease is over. Returns whether a node has taken it. */
+    /**
+     * Keeps trying until the granted lease is over, after {@link #sendAfter} has failed. Returns whether it succeeded.
+     */
     public boolean sendThroughOutage(PromiseRecord promise, LeaseClock clock) throws InterruptedException {
         long leftNanos = promise.grantedUntilNanos() - clock.nanos();
         return leftNanos > 0

@@ -19,13 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Carries out the errands of the member's {@link MemberLifecycle}, one after the other. */
+/** Carries out the actions of the {@link MemberLifecycle}, one after the other. */
 public final class LifecycleLoop implements MemberLifecycle.Network {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LEAVE_CONNECT_TIMEOUT = Duration.ofMillis(300);
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A group's stream has something at least every 15 seconds. */
+    /** A stream that is silent for this long is broken, because nodes send something at least every 15 seconds. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(45);
 
     private final NodeList nodes;
@@ -71,7 +71,7 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
         joins.repeat(join);
     }
 
-    /** Runs until the member's life has ended. */
+    /** Runs until the lifecycle has ended. */
     public LifecycleAction.End run() throws InterruptedException {
         try (WorkerThread _ = new WorkerThread("lead", new LeadCalls(nodes, paths, state)::sendNext);
                 ShardCalls _ = new ShardCalls(nodes, paths, state);

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The only way to the {@link AgentState}, and the owner of its lock. Each access first tells the state the time. The
- * functions that it takes must return at once.
+ * Guards the {@link AgentState} with a lock, and is the only way to reach it. Each access first advances the state to
+ * the current time. The functions that it takes must not block.
  */
 public final class LockedAgentState {
     private static final long SLEEP_NANOS = Duration.ofMinutes(10).toNanos();
@@ -25,7 +25,7 @@ public final class LockedAgentState {
     private final LeaseClock clock;
     private final AgentState state;
 
-    /** Not a monitor, which would make the load tool's heartbeats wait until a woken virtual thread is scheduled. */
+    /** With {@code synchronized}, the load tool's heartbeats would wait until a woken virtual thread is scheduled. */
     private final Lock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
@@ -44,8 +44,9 @@ public final class LockedAgentState {
     }
 
     /**
-     * Keeps the heartbeats of a member without a stream from waking the waiting threads. This is only for the load tool, whose
-     * agents have no application that would miss a renewed lease. They also poll minutes late if their pings stop.
+     * Keeps the heartbeats of a member without a stream from waking the waiting threads. This is only for the load
+     * tool, whose agents have no application that would miss a renewed lease. They also poll minutes late if their
+     * pings stop.
      */
     public void sleepWhileIdle() {
         sleepsWhileIdle = true;
@@ -88,20 +89,20 @@ public final class LockedAgentState {
     }
 
     /**
-     * Starts a thread that notices the end of each lease. It sleeps by the lease's clock, because other waits don't count
-     * the time while a machine is suspended. It wakes up once per lease, however often that is extended.
+     * Starts a thread that notices the end of each lease. It sleeps by the lease's clock, because other waits don't
+     * count the time while a machine is suspended. It wakes up once per lease, however often that is extended.
      */
     public WorkerThread startLeaseTimer() {
         return new WorkerThread(
                 "lease", () -> clock.sleepUntil(await(agent -> agent.member().leaseEnd())));
     }
 
-    /** Asks until there is an answer. */
+    /** Runs the query after each change and each wake-up, until it has a result. */
     public <T> T await(Function<AgentState, Optional<T>> query) throws InterruptedException {
         return await(query, Duration.ofDays(36_500)).orElseThrow();
     }
 
-    /** The same, but empty after the time limit. */
+    /** Waits until the query has a result. Returns empty after the timeout. */
     public <T> Optional<T> await(Function<AgentState, Optional<T>> query, Duration timeout)
             throws InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();

@@ -13,18 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a sidecar's promises on to the next one of its pod. The file is in {@code /dev/shm}, which belongs to the pod
- * and outlasts its containers. It is created only for groups that need it. Without it, the lease decides.
+ * and outlasts its containers. It is created only for groups that need it. Without it, the next sidecar waits for the
+ * whole lease.
  */
 public final class PodPromiseStore implements Consumer<PromiseRecord> {
     private final File path;
     private final AgentLog log;
 
-    /** Null until the first record is stored. */
+    /** The open file; null until a record is read or stored. */
     private @Nullable PromiseFile file;
 
     private boolean isUnusable;
 
-    /** @param podAndMember tells it from other members that share the directory, as pods with {@code hostIPC} do */
+    /**
+     * @param podAndMember distinguishes the file from those of other members that share the directory, as pods with
+     *     {@code hostIPC} do
+     */
     public PodPromiseStore(String podAndMember, AgentLog log) {
         path = new File(
                 "/dev/shm/groupmembership-" + UUID.nameUUIDFromBytes(podAndMember.getBytes(StandardCharsets.UTF_8)));
@@ -61,7 +65,7 @@ public final class PodPromiseStore implements Consumer<PromiseRecord> {
                 file.write(promise);
             }
         } catch (IOException e) {
-            // an earlier record would let the next sidecar speak too soon
+            // an earlier record would let the next sidecar release the lease too soon
             if (file != null && !path.delete() && path.exists()) {
                 throw new UncheckedIOException(e);
             }

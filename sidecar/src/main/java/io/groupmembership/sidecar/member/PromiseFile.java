@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The record of how long an agent's promises last, for the process that outlives it. {@code launcher/supervisor.c} has the
- * layout.
+ * The record of how long an agent's promises last, for the process that outlives it. {@code launcher/supervisor.c} has
+ * the layout.
  */
 public final class PromiseFile {
-    /** The supervisor's command follows. */
+    /** The size of the record. In the supervisor's file, its command follows. */
     public static final int BYTES = 48;
 
     private static final int OFFSET = 8;
@@ -25,7 +25,7 @@ public final class PromiseFile {
         file = new RandomAccessFile(path, "rw");
     }
 
-    /** Empty if nothing was recorded. */
+    /** Reads a record; empty if nothing was recorded. */
     public static Optional<PromiseRecord> read(InputStream record) throws IOException {
         return parse(record.readNBytes(BYTES));
     }
@@ -44,12 +44,14 @@ public final class PromiseFile {
                 new PromiseRecord(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
     }
 
-    /** False if another agent lives and has it. The lock lasts until this process ends. */
+    /** Locks the file until this process ends. Returns false if another running agent has locked it. */
     boolean lock() throws IOException {
         return file.getChannel().tryLock() != null;
     }
 
-    /** The file is in memory, so this does not wait. One write replaces the record, so a kill can't tear it. */
+    /**
+     * Replaces the record in one write, so that a kill can't tear it. The file is in memory, so this does not block.
+     */
     public void write(PromiseRecord promise) throws IOException {
         file.seek(OFFSET);
         file.write(ByteBuffer.allocate(BYTES - OFFSET)

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Adds the proof of an incarnation's heartbeat key to its requests. All of them get one, because only the node knows
- * whether it can check the token, and what a proof may do otherwise.
+ * Signs an incarnation's requests with its heartbeat key. All are signed, because only the node knows whether it can
+ * check the bearer token, and what a signature alone allows.
  */
 record RequestSigner(String memberId, long incarnation, HeartbeatKey key) implements UnaryOperator<NodeRequest> {
     @Override

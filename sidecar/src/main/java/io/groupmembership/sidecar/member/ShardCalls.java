@@ -25,7 +25,7 @@ final class ShardCalls implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
-    /** Nodes send something every five seconds. */
+    /** A stream that is silent for this long is broken, because nodes send something every five seconds. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(12);
 
     private final NodeList nodes;

@@ -33,7 +33,7 @@ public final class WorkerThread implements AutoCloseable {
         thread.interrupt();
     }
 
-    /** Also gives the step a moment to clean up. */
+    /** Interrupts the thread, and gives its step a moment to clean up. */
     public void closeAndWait() {
         close();
         try {

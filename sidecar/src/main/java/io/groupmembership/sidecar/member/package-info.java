@@ -1,4 +1,4 @@
-/** A membership from join to end: the decisions, and the code that carries them out. */
+/** Carries out what the rules decide about a membership: its requests to the nodes, its output and its records. */
 @NullMarked
 package io.groupmembership.sidecar.member;
 

@@ -23,14 +23,14 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Plays the nodes for a board that has no membership thread. */
+/** Plays the nodes for an agent that has no membership thread. */
 public final class AgentStateDriver {
     public static final AnnouncedAddresses ADDRESSES =
             new AnnouncedAddresses("10.0.0.1:7000", "udp", "10.0.0.1:7118", false);
 
     private static final Map<LockedAgentState, WatchStage> WATCHES = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** The boards that have had the nodes check their pod. */
+    /** The agents that have had the nodes check their pod. */
     static final Set<LockedAgentState> CHECKED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 

@@ -28,12 +28,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One agent: its lease and its lead, and the parts that decide everything else. Each change of state is one line of
- * output.
+ * The root of one agent's rules. It creates and connects the parts, and passes the time and the heartbeats to them.
  *
- * <p>Call {@link #advanceTo} before anything else, each time. So nobody is told that the member holds a lease that has ended,
- * and after a pause {@code fenced} is the first line. Then give it an input, or ask one of its parts what to do next. If
- * there is nothing to do, ask again after a change of the {@link #version}, or after {@link #waitNanos}.
+ * <p>Call {@link #advanceTo} before each use. That way, nobody is told that the member holds a lease that has ended,
+ * and after a pause {@code fenced} is the first line of output. Then give it an input, or ask one of its parts what to
+ * do next. If there is nothing to do, ask again when the {@link #version} has changed, or after {@link #waitNanos}.
  *
  * <p>Not thread-safe. Whatever it calls must return at once.
  */
@@ -105,7 +104,7 @@ public class AgentState {
 
     // ---- time
 
-    /** Carries out what the passing of time calls for. */
+    /** Sets the current time, and does whatever has become due. */
     public final void advanceTo(long nowNanos) {
         timer.advanceTo(nowNanos);
         onTick();
@@ -129,7 +128,7 @@ public class AgentState {
         }
     }
 
-    /** Changes if anybody may have something new to do. */
+    /** A counter that changes whenever a part may have something new to do. */
     public long version() {
         return timer.version();
     }
@@ -204,11 +203,11 @@ public class AgentState {
     // ---- heartbeats
 
     /**
-     * Notes the view number in a heartbeat. Call this before {@link #onConfirmation}, because the number may show that the
-     * agent's beliefs are void.
+     * Records the view number in a heartbeat. Call this before {@link #onConfirmation}, because the number may show
+     * that the cluster was recovered, which voids the membership.
      *
-     * @param position of the last change of the member's own state; 0 if this heartbeat does not say
-     * @param intervalNanos between heartbeats; 0 if this one does not say
+     * @param position the position of the last change of the member's own state; 0 if this heartbeat has none
+     * @param intervalNanos the time between heartbeats; 0 if this heartbeat does not say
      */
     public void onHeartbeat(long ofIncarnation, long number, long position, long intervalNanos) {
         if (ofIncarnation == snapshot().incarnation()) {
@@ -220,7 +219,7 @@ public class AgentState {
         }
     }
 
-    /** Notes the fingerprint in a ping. */
+    /** Passes on the fingerprint in a ping, which suspends or resumes the event stream. */
     public void onPing(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
         if (ofIncarnation == snapshot().incarnation()) {
             lifecycle.watch().ifPresent(watch -> watch.onPing(fingerprint, intervalNanos, path));

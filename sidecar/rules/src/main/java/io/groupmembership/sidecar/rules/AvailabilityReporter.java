@@ -15,8 +15,8 @@ import io.groupmembership.sidecar.rules.shard.MemberShards;
  * Decides what the agent's heartbeats say about its ability to work.
  *
  * <p>The agent is disconnected if it has no working stream, or can't deliver the request that hands its work on. It is
- * also stalled if its application waits for the lead or for shards, and the end of the lease would stop nothing. Only the
- * nodes know whether it holds work that another member could do, so they decide what follows.
+ * also stalled if its application waits for the lead or for shards, and the end of the lease would stop nothing. Only
+ * the nodes know whether it holds work that another member could do, so they decide what follows.
  */
 public final class AvailabilityReporter extends AgentPart {
 
@@ -58,7 +58,10 @@ public final class AvailabilityReporter extends AgentPart {
         return shards.wasRequested() ? Availability.WAITS_FOR_SHARDS : Availability.DISCONNECTED;
     }
 
-    /** A failed request for more work does not count: the nodes refuse those while Kubernetes' API server is down. */
+    /**
+     * Whether the agent has a working stream, and can hand its work on. A failed request for more work does not count:
+     * the nodes refuse those while Kubernetes' API server is down.
+     */
     private boolean isConnected() {
         return lifecycle.watch().filter(WatchStage::isConnected).isPresent()
                 && !lifecycle.leadRequests().hasFailed(step -> step instanceof Candidacy.Step.GiveUp)

@@ -16,10 +16,15 @@ import java.util.Optional;
 public final class ApplicationState extends AgentPart {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** What the default policy adds to a margin. More would shorten the outage that a command outlasts. */
+    /**
+     * The spare time that the default policy adds to the stop margin. More would shorten the outage that a command
+     * outlasts.
+     */
     private static final long DEFAULT_SPARE_NANOS = 1_450_000_000;
 
-    /** An application that polls asks at least once in each promise. */
+    /**
+     * How long the application counts as polling after a request. One that polls asks again before its promise ends.
+     */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
 
     /** The time between the stop signal and SIGKILL for a command that runs on every member. */
@@ -35,15 +40,17 @@ public final class ApplicationState extends AgentPart {
     private boolean passes;
     private boolean isCheckDeferred;
 
-    /** Empty unless the application runs only on the leader, or for each shard. */
+    /** The stop time from the options; empty unless the application runs only on the leader, or for each shard. */
     private final Optional<Duration> requestedStopTime;
 
-    /** Until the first view. After that, the time shrinks if it has to. */
+    /** Whether a stop time that does not fit the policy is an error. After the first view, it is shortened instead. */
     private boolean refusesShrinking;
 
     private long intervalNanos;
 
-    /** True before the first confirmation, so that a warning about a single monitor is never given in vain. */
+    /**
+     * Whether the member has three monitors. That is assumed until the first confirmation, to avoid a false warning.
+     */
     private boolean hasSeats = true;
 
     private StopTime stopTime;
@@ -70,23 +77,23 @@ public final class ApplicationState extends AgentPart {
 
     // ---- what the membership says
 
-    /** Whether the {@link #onPolicy} may lead to a {@link #refusal}. */
+    /** Whether the group's policy may lead to a {@link #refusal}. */
     public boolean dependsOnPolicy() {
         return refusesShrinking;
     }
 
-    /** The group's policy, as a node has reported it. */
+    /** Fits the stop time to the group's policy, as a node has reported it. */
     public void onPolicy(JoinResponse.Lease policy) {
         onPing(policy.intervalMillis() * NANOS_PER_MILLI);
         onLeaseGranted(intervalNanos * policy.misses(), hasSeats);
     }
 
-    /** @param newIntervalNanos 0 if the heartbeat does not say */
+    /** Records the heartbeat interval, unless it is 0 because the heartbeat does not say. */
     public void onPing(long newIntervalNanos) {
         intervalNanos = newIntervalNanos > 0 ? newIntervalNanos : intervalNanos;
     }
 
-    /** A confirmation has granted a lease of this length. */
+    /** Fits the stop time to the length of the lease that a confirmation has granted. */
     public void onLeaseGranted(long leaseNanos, boolean byOneOfThreeSeats) {
         hasSeats = byOneOfThreeSeats;
         requestedStopTime.ifPresent(requested -> fitStopTime(requested, leaseNanos));
@@ -131,7 +138,7 @@ public final class ApplicationState extends AgentPart {
         return Durations.text(nanos / NANOS_PER_MILLI);
     }
 
-    /** A view lists the member. */
+    /** Called when a view lists the member. */
     public void onView(boolean leads) {
         refusesShrinking = false;
         passedOver |= !leads;
@@ -148,7 +155,7 @@ public final class ApplicationState extends AgentPart {
         return requestedStopTime.isPresent() ? stopTime.nanos() + stopTime.marginNanos() : 0;
     }
 
-    /** The time for a stop while the lease is renewed. An application that fails its check gets none. */
+    /** The grace time for a planned stop, during which the lease is renewed. It is zero after a failed check. */
     public Duration grace() {
         return failedToken == member.candidacy().token()
                         || (settings.role() == Candidacy.Role.LEADS_WHEN_READY && !passes)
@@ -166,16 +173,16 @@ public final class ApplicationState extends AgentPart {
         return passedOver;
     }
 
-    /** The command has ended for good, although the member may still lead. */
+    /** Called when the command has ended for good, although the member may still lead. */
     public void onCommandFinished() {
         finished = true;
         member.publish();
     }
 
     /**
-     * The member never leads with this token again.
+     * Gives up the lead. The member never leads with this token again.
      *
-     * @param delay until it asks for another one
+     * @param delay the time until it requests another token
      */
     public void resign(long token, Duration delay) {
         member.candidacy().resign(token, timer.after(delay));
@@ -254,7 +261,7 @@ public final class ApplicationState extends AgentPart {
         return isReady() && leaderToken() != 0;
     }
 
-    /** The application has asked whether it leads. */
+    /** Called when the application has asked whether it leads. */
     public void onLeadPolled() {
         pollsUntilNanos = timer.after(POLL_TIMEOUT);
     }

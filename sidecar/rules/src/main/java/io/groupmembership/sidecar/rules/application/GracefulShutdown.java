@@ -10,8 +10,8 @@ import java.util.OptionalLong;
  * Takes new work away from a member whose application is shutting down, without stopping the work that it has.
  *
  * <ol>
- *   <li>After SIGTERM, the member reports that it is not ready. Unlike a drain, that ends with the membership. A pod that
- *       is being deleted needs no report, because the operator has marked it.
+ *   <li>After SIGTERM, the member reports that it is not ready. Unlike a drain, that ends with the membership. A pod
+ *       that is being deleted needs no report, because the operator has marked it.
  *   <li>If the member has published an address, its command gets the signal only once a view shows that report.
  *       Otherwise the report waits briefly, so that a quick exit costs only one view.
  *   <li>The member gives up the lead as soon as no promise is left.
@@ -29,7 +29,10 @@ public class GracefulShutdown extends AgentPart {
         super(context);
     }
 
-    /** The agent has got SIGTERM while a command runs. Returns whether the signal must wait for {@link #releaseSignal}. */
+    /**
+     * Begins the shutdown after SIGTERM, while a command runs. Returns whether the signal must wait for
+     * {@link #releaseSignal}.
+     */
     public boolean begin() {
         if (reportAtNanos.isPresent()) {
             return false;
@@ -49,7 +52,10 @@ public class GracefulShutdown extends AgentPart {
         return isDue;
     }
 
-    /** A command that runs only on the leader serves until it ends, because no other pod could take its traffic. */
+    /**
+     * Called when the pod is being deleted. A command that runs only on the leader serves until it ends, because no
+     * other pod could take its traffic.
+     */
     public final void onPodTerminating() {
         isPodTerminating = settings.whileLeader().isEmpty();
     }
@@ -64,7 +70,7 @@ public class GracefulShutdown extends AgentPart {
         return isPodTerminating || reportAtNanos.isPresent();
     }
 
-    /** Part of each tick. */
+    /** Reports the member as not ready when that is due, and gives up the lead once no promise is left. */
     public final void onTick(boolean commandRuns) {
         Candidacy candidacy = member.candidacy();
         boolean reports = reportAtNanos.isPresent() && commandRuns && timer.isDueElseWake(reportAtNanos.getAsLong());

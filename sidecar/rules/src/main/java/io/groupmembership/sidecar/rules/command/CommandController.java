@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Decides when the agent starts and stops its command, and when it exits. This class is the agent without a command,
- * which a signal ends. Its subclasses are the three ways to run one.
+ * Decides when the agent starts and stops its command, and when it exits. The base class serves an agent without a
+ * command, which exits at a signal. The subclasses are the three ways to run a command.
  *
  * <ul>
  *   <li>When the command is over, the member leaves, and the agent exits with the command's exit code.
@@ -32,10 +32,10 @@ public sealed class CommandController extends AgentPart implements CommandStatus
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** What takes time, and can't be done through a {@link CommandRun.Launcher}. */
+    /** A step that the caller carries out, because it takes time and no {@link CommandRun.Launcher} can do it. */
     public sealed interface Instruction {
         /**
-         * Report the result to the run before asking for the next order.
+         * Start the command. Report the result to the run before asking for the next instruction.
          *
          * @param variables in addition to those that every run gets
          */
@@ -50,7 +50,7 @@ public sealed class CommandController extends AgentPart implements CommandStatus
     private final MemberLifecycle lifecycle;
     final List<CommandRun> runs = new ArrayList<>();
 
-    /** The exit code, once the agent is to end. */
+    /** The exit code with which the agent should end; empty until something has requested that. */
     OptionalInt endRequest = OptionalInt.empty();
 
     /** Whether some work could not be stopped. Nothing may be handed over early after that. */
@@ -73,7 +73,7 @@ public sealed class CommandController extends AgentPart implements CommandStatus
         this.lifecycle = lifecycle;
     }
 
-    /** Looks after all runs before each start, so that many starts delay no deadline. */
+    /** Returns what to do next. It updates all runs before each start, so that many starts delay no deadline. */
     public final Optional<Instruction> next() {
         if (shutdown.releaseSignal()) {
             handle(Signal.TERM);
@@ -111,13 +111,13 @@ public sealed class CommandController extends AgentPart implements CommandStatus
         return start;
     }
 
-    /** Compares the runs that are wanted with those that there are. */
+    /** Stops the runs that are no longer wanted, and returns one to start, if any is missing. */
     Optional<Instruction> reconcile() {
         endRequest.ifPresent(this::finish);
         return Optional.empty();
     }
 
-    /** A run that was stopped is over. */
+    /** Called when a run that was stopped is over. */
     void onRunEnded(CommandRun run, CommandRun.End end) {}
 
     public final void onSignal(Signal signal) {
@@ -164,7 +164,7 @@ public sealed class CommandController extends AgentPart implements CommandStatus
 
     // ---- for the subclasses
 
-    /** Whether a command may start with the present lease, with time to stop it again. */
+    /** Whether a command may start with the current lease, with time to stop it again. */
     final boolean hasTimeToRun() {
         return member.leaseEnd()
                 .filter(endNanos -> application.stopTime().terminateAt(endNanos) - timer.now() > 0)
@@ -182,7 +182,11 @@ public sealed class CommandController extends AgentPart implements CommandStatus
         return Optional.of(new Instruction.Start(run, all, run.deadlines()));
     }
 
-    /** @param failure empty if its deadline had passed, so that it starts with the next lease */
+    /**
+     * Forgets a run that did not start.
+     *
+     * @param failure empty if its deadline had passed; the command then starts with the next lease
+     */
     void onStartFailed(CommandRun run, Optional<String> failure) {
         runs.remove(run);
         failure.ifPresent(reason -> {
@@ -191,7 +195,10 @@ public sealed class CommandController extends AgentPart implements CommandStatus
         });
     }
 
-    /** For runs that depend on the lease. After a removal, the next runs may have started elsewhere. */
+    /**
+     * Kills the runs of a removed incarnation, because their successors may have started elsewhere. Also warns about
+     * runs whose lease was not renewed in time.
+     */
     final void enforceLease() {
         runs.stream().filter(run -> member.hasLost(run.incarnation)).forEach(CommandRun::kill);
         if (runs.stream().anyMatch(CommandRun::isOverdue)) {
@@ -199,13 +206,13 @@ public sealed class CommandController extends AgentPart implements CommandStatus
         }
     }
 
-    /** The nodes are told when the member leaves. */
+    /** Keeps the command's result, which the nodes get when the member leaves. */
     final void recordResult(CommandRun run, int code) {
         result = Optional.of(
                 new CommandResult(code, timer.since(run.startedNanos).toMillis()));
     }
 
-    /** The member leaves, and the agent exits. */
+    /** Makes the member leave, and the agent exit with this code. Only the first call counts. */
     final void finish(int code) {
         if (exitCode.isEmpty()) {
             exitCode = OptionalInt.of(code);

@@ -19,17 +19,22 @@ public final class CommandRun extends AgentPart {
     /** The exit code of a process that SIGKILL has ended. */
     public static final int KILLED = 137;
 
-    /** These two are longer than the launcher's own limits. */
+    /**
+     * How long to wait for the launcher after SIGKILL. This timeout and the next are longer than the launcher's own.
+     */
     public static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     public static final Duration STOP_COMMAND_TIMEOUT = Duration.ofSeconds(65);
 
-    /** After a pause of the agent, the launcher's last message may still be on its way. */
+    /**
+     * An extra wait after those timeouts. After a pause of the agent, the launcher's last message may still be on its
+     * way.
+     */
     private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
 
     /** The parent of a run's processes. It keeps the deadlines whatever happens to the agent. */
     public interface Launcher {
-        /** Of the first process. */
+        /** Returns the pid of the command's first process. */
         long pid();
 
         void setDeadlines(long terminateAtNanos, long killAtNanos);
@@ -37,17 +42,25 @@ public final class CommandRun extends AgentPart {
         /** Signals the first process, unless it has ended. */
         void send(Signal signal);
 
-        /** The same with a signal that the agent has got, which a terminal may have sent there too. */
+        /** Forwards a signal that the agent has received, unless a terminal has sent it to the command too. */
         void forward(Signal signal);
 
-        /** The agent exits, and the processes that are left may go on. */
+        /** Lets the remaining processes run on when the agent exits. */
         void release();
     }
 
-    /** @param stopNanos between the stop signal and SIGKILL if the agent is killed */
+    /**
+     * When the launcher sends the stop signal, and when it sends SIGKILL.
+     *
+     * @param stopNanos the time between the stop signal and SIGKILL if the agent is killed
+     */
     public record Deadlines(long terminateAtNanos, long killAtNanos, long stopNanos) {}
 
-    /** @param failure why some of its work may go on; empty if nothing is left */
+    /**
+     * How a run has ended.
+     *
+     * @param failure why some of its work may go on; empty if nothing is left
+     */
     public record End(int exitCode, Optional<String> failure) {}
 
     /**
@@ -109,7 +122,7 @@ public final class CommandRun extends AgentPart {
         sentDeadlines = deadlines();
     }
 
-    // ---- what the launcher says
+    // ---- the launcher's reports
 
     public void onStarted(Launcher parent) {
         launcher = parent;
@@ -136,14 +149,14 @@ public final class CommandRun extends AgentPart {
         }
     }
 
-    // ---- what the agent wants
+    // ---- the controller's requests
 
-    /** The run may go on, or go on stopping, under this promise. */
+    /** Moves the deadlines to fit a longer promise, whether the run is working or already stopping. */
     void extend(long promiseEndsNanos) {
         deadline.extend(promiseEndsNanos, application.stopTime(), timer.now());
     }
 
-    /** @param grace counts if it is longer than the stop time */
+    /** Begins to stop the run. It gets the grace time if that is longer than the stop time. */
     void stop(Duration grace) {
         if (!stopped) {
             exitedByItself = status.exitCode.isPresent() && !status.interrupted;
@@ -179,7 +192,10 @@ public final class CommandRun extends AgentPart {
                 time.nanos() - reserveNanos);
     }
 
-    /** Tells the launcher what has changed. Returns the end of a run that was stopped, and says so. */
+    /**
+     * Sends pending signals and changed deadlines to the launcher. Once a stopped run has ended, prints and returns
+     * that.
+     */
     Optional<End> poll() {
         if (launcher == null) {
             return Optional.empty();
@@ -215,7 +231,7 @@ public final class CommandRun extends AgentPart {
                 : Optional.empty();
     }
 
-    // ---- how it is
+    // ---- the state of the run
 
     /** Whether the lease was not renewed in time, and nobody has called {@link #stop} for it. */
     boolean isOverdue() {

@@ -21,19 +21,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Runs the command once for each shard of the member. One that ends by itself starts again, as {@link ShardFailureTracker}
- * decides.
+ * Runs the command once for each shard of the member. One that ends by itself starts again, as
+ * {@link ShardFailureTracker} decides.
  *
- * <p>If the lease is not renewed in time, all commands are stopped, and start again once it is. A shard is released only
- * when none of its processes is left and its stop command has succeeded. SIGTERM and SIGINT stop the commands, release
- * each shard as its run ends, and end the agent; other signals go to the commands.
+ * <p>If the lease is not renewed in time, all commands are stopped, and start again once it is. A shard is released
+ * only when none of its processes is left and its stop command has succeeded. SIGTERM and SIGINT stop the commands,
+ * release each shard as its run ends, and end the agent; other signals go to the commands.
  */
 public final class PerShardController extends CommandController {
     public static final int MAX_SHARDS = 256;
 
-    /** The grants that may still have a process, or whose stop has failed. */
     private final MemberShards shards;
 
+    /** The grants that may still have a process, or whose stop has failed. */
     private final Map<CommandRun, Grant> grants = new HashMap<>();
 
     private final ShardFailureTracker failing;

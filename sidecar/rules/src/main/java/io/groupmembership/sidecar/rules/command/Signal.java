@@ -8,7 +8,7 @@ public enum Signal {
     /** The agent also sends this when the member is fenced. */
     USR1(0),
     WINCH(0),
-    /** The member is no longer fenced. SIGUSR2 would end a command that does not handle it, just when all is well again. */
+    /** Tells the command that the member is no longer fenced. SIGUSR2 would end a command that does not handle it. */
     CONT(0);
 
     /** What shells report for a process that this signal has ended; 0 for those that are only passed on. */

@@ -107,13 +107,13 @@ public final class WhileMemberController extends CommandController {
         }
     }
 
-    /** Many programs go on after SIGHUP or SIGINT. */
+    /** Of the signals, only SIGTERM counts as stopping, because many programs go on after SIGHUP or SIGINT. */
     @Override
     public boolean isStopping() {
         return gotSigterm || super.isStopping();
     }
 
-    /** Before its start, any reader is somebody else. */
+    /** Returns false before the command has started, because any reader must then be another process. */
     @Override
     public boolean haveEnded() {
         return hasStarted && super.haveEnded();

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides when to check the application, and what follows from its {@link HealthTracker}. An application that runs only on the
- * leader is checked only then, and its failure ends the member's lead.
+ * Decides when to check the application, and what follows from its {@link HealthTracker}. An application that runs only
+ * on the leader is checked only then, and its failure ends the member's lead.
  */
 public final class HealthCheckScheduler extends AgentPart {
     private final ApplicationState application;
@@ -32,7 +32,7 @@ public final class HealthCheckScheduler extends AgentPart {
         slot = new RequestSlot(timer);
     }
 
-    /** Whether to check now. Report the result to {@link #onResult}. */
+    /** Returns whether the caller must run the check now. Report the result to {@link #onResult}. */
     public boolean startIfDue() {
         if (health.isEmpty() || slot.isInFlight()) {
             return false;

@@ -7,9 +7,9 @@ import java.time.Duration;
  * Decides from the results of a check whether the application works.
  *
  * <p>The rule: it works from its first pass, and has failed after several failures in a row. Until that pass, failures
- * count only after the time to start. A member that has failed waits before it tries again: 2 s, and twice as long after
- * each relapse, up to a minute. Working for five minutes resets that. An application that keeps running must pass all
- * checks of that wait, so the member does not flap.
+ * count only after the time to start. A member that has failed waits before it tries again: 2 s, and twice as long
+ * after each relapse, up to a minute. Working for five minutes resets that. An application that keeps running must pass
+ * all checks of that wait, so the member does not flap.
  *
  * <p>Not thread-safe.
  */
@@ -18,7 +18,7 @@ public final class HealthTracker {
     private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
     private static final Duration STABLE_TIME = Duration.ofMinutes(5);
 
-    /** The first pass is awaited more eagerly, because the group may have no leader until then. */
+    /** The interval until the first pass. It is short, because the group may have no leader until then. */
     private static final Duration STARTING_INTERVAL = Duration.ofMillis(250);
 
     enum State {
@@ -29,7 +29,7 @@ public final class HealthTracker {
 
     private final HealthCheckTiming options;
     private State state = State.STARTING;
-    /** Since when it has this state; for one that has failed, since when it passes. */
+    /** When the current state began. After a failure, it is when the checks began to pass again. */
     private long sinceNanos;
 
     private int failures;
@@ -39,7 +39,7 @@ public final class HealthTracker {
         this.options = options;
     }
 
-    /** The application is started, or started again. */
+    /** Called when the application is started, or started again. */
     void onStart(long nowNanos) {
         resetBackoffIfStable(nowNanos);
         enter(State.STARTING, nowNanos);
@@ -70,7 +70,7 @@ public final class HealthTracker {
         return state;
     }
 
-    /** Between the last check and the next. */
+    /** Returns the time between the last check and the next. */
     Duration interval(long nowNanos) {
         boolean eager = hasTimeToStart(nowNanos) && STARTING_INTERVAL.compareTo(options.interval()) < 0;
         return eager ? STARTING_INTERVAL : options.interval();

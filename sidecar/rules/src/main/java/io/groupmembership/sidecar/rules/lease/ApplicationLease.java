@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lease as the application and its commands know it.
  *
- * <p>The rule: it is the lease that the nodes have granted, unless the group outlasts outages. It then reaches only as
- * far as a lease of the default policy, and the agent renews it as often, for as long as the granted one lasts. So no
- * promise is long, and an agent that stops renewing can soon {@linkplain LeaseRelease say goodbye}. It stops when its
- * member is revoked.
+ * <p>Usually this is the lease that the nodes have granted. In a group that outlasts outages, the granted lease is very
+ * long. The application then gets a lease of the default policy's length, which the agent renews at the default
+ * interval until the granted lease ends or the member is revoked. So no promise is long, and an agent that stops
+ * renewing can soon {@linkplain LeaseRelease release the granted lease}.
  *
  * <p>A command's deadlines never move back. So a stop time that a new policy allows grows only as the lease does.
  */
@@ -29,10 +29,13 @@ public class ApplicationLease {
     private boolean outlasts;
     private boolean revoked;
 
-    /** It stays so after the policy has changed, until the long lease has run down. */
+    /**
+     * Whether this lease is kept shorter than the granted one. After a change of policy, that lasts until the long
+     * lease has run down.
+     */
     private boolean capped;
 
-    /** Null before the first confirmation. */
+    /** Returns when the lease ends; null before the first confirmation. */
     @Nullable Long endsNanos() {
         return endsNanos;
     }
@@ -41,7 +44,7 @@ public class ApplicationLease {
         return outlasts;
     }
 
-    /** Only the lease before a revocation counts, whatever a node says later. */
+    /** Applies what the nodes list for the member. A revocation is final, whatever a node says later. */
     protected void onListed(boolean groupOutlasts, boolean isRevoked) {
         outlasts = groupOutlasts;
         revoked |= isRevoked;
@@ -55,12 +58,16 @@ public class ApplicationLease {
         grantedNanos = untilNanos;
     }
 
-    /** @param stopNanos how long before the lease's end a command is stopped */
+    /**
+     * Returns the length of a capped lease.
+     *
+     * @param stopNanos how long before the lease's end a command is stopped
+     */
     protected long lengthNanos(long stopNanos) {
         return Math.max(MIN_LENGTH_NANOS, RUN_NANOS + stopNanos);
     }
 
-    /** Returns whether its end has moved. */
+    /** Renews the lease if that is due and the granted lease allows it. Returns whether its end has moved. */
     public boolean renew(WakeupTimer timer, long stopNanos) {
         if (revoked || grantedNanos == null || grantedNanos.equals(endsNanos) || grantedNanos - timer.now() <= 0) {
             return false;
@@ -74,7 +81,7 @@ public class ApplicationLease {
         return true;
     }
 
-    /** As much of this stop time as the deadlines so far leave. */
+    /** Shortens a stop time so that no earlier deadline moves back, and remembers the new deadlines. */
     public StopTime clampStopTime(StopTime wanted) {
         if (endsNanos == null) {
             return wanted;
@@ -84,7 +91,10 @@ public class ApplicationLease {
         return new StopTime(killAtNanos - terminateAtNanos, endsNanos - killAtNanos, wanted.roomNanos(), wanted.fit());
     }
 
-    /** False also for a while after the policy has changed, because a lease never gets shorter. */
+    /**
+     * Whether the group outlasts outages, and the lease is no longer than its cap. After a change of policy that takes
+     * a while, because a lease never gets shorter.
+     */
     boolean isShort(long nowNanos, long stopNanos) {
         return outlasts && (endsNanos == null || endsNanos - nowNanos <= lengthNanos(stopNanos));
     }

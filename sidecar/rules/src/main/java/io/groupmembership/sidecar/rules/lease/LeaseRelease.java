@@ -11,22 +11,27 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Ends a membership before the lease that the nodes have granted, once nothing relies on it any more.
+ * Tells the nodes that nothing relies on a member's lease any more, so that they need not wait for it to expire.
  *
  * <ol>
- *   <li>In a group that outlasts outages, an agent that is revoked, joins anew or exits says so when its {@link ApplicationLease}
- *       is over, and its commands have been stopped.
- *   <li>An agent records how long its promises last, before it makes them. If it is killed, the process that outlives it
- *       waits for that time, and speaks for it: the supervisor of its commands, or the next sidecar of its pod.
+ *   <li>In a group that outlasts outages, an agent that is revoked, joins anew or exits releases the granted lease when
+ *       its {@link ApplicationLease} is over, and its commands have been stopped.
+ *   <li>An agent records how long its promises last, before it makes them. If it is killed, the process that outlives
+ *       it waits for that time, and then releases the lease. That is its supervisor, or the next sidecar of its pod.
  *   <li>If no node answers, the agent of a command that has ended, or its supervisor, keeps trying until the granted
  *       lease is over. Otherwise a short outage would cost a whole lease afterwards.
  * </ol>
  */
 public class LeaseRelease {
-    /** As long as the nodes wait after a lease of the default policy. A launcher may be late, or a stop command slow. */
+    /**
+     * The wait after the last promise, in case a launcher is late or a stop command is slow. The nodes wait as long
+     * after a lease of the default policy.
+     */
     private static final long MARGIN_NANOS = 2_500_000_000L;
 
     /**
+     * How long the promises of one membership last.
+     *
      * @param untilNanos nothing relies on the lease of this membership after this time, apart from the agent's commands
      * @param grantedUntilNanos the end of the lease that the nodes have granted
      */
@@ -60,6 +65,8 @@ public class LeaseRelease {
     }
 
     /**
+     * Sets where promises are recorded.
+     *
      * @param predecessor the last record of the pod's former sidecar, which must have ended
      * @param newStore must have stored each record when it returns
      */
@@ -106,7 +113,10 @@ public class LeaseRelease {
         }
     }
 
-    /** Call this before a reader learns of the present lease. Even one without a name may outlive the command. */
+    /**
+     * Records the current lease as promised. Call this before any reader learns of the lease, because even a reader
+     * without a name may outlive the command.
+     */
     public void recordPromise() {
         if (member.leaseEnd().isPresent()) {
             set(afterLease());
@@ -120,7 +130,7 @@ public class LeaseRelease {
         own = Optional.of(promise);
     }
 
-    /** When nothing can rely on the lease as it is now. */
+    /** Returns a record with the time from which nothing can rely on the current lease. */
     protected PromiseRecord afterLease() {
         MemberSnapshot self = member.snapshot();
         Long endsNanos = self.leaseEndsNanos();
@@ -131,7 +141,7 @@ public class LeaseRelease {
                 grantedUntilNanos());
     }
 
-    // ---- the goodbye
+    // ---- the release
 
     /** The release that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
     public Optional<PromiseRecord> earlyRelease(long stopAheadNanos) {
@@ -143,13 +153,16 @@ public class LeaseRelease {
         timer.signalChange();
     }
 
-    /** The nodes know this agent's join by now, so one view can replace the predecessor. */
+    /**
+     * Schedules the release of the predecessor's lease. The nodes know this agent's join by now, so they can replace
+     * the predecessor in a single view.
+     */
     public void onJoinWaiting() {
         ofPredecessor.ifPresent(this::schedule);
         ofPredecessor = Optional.empty();
     }
 
-    /** No node has taken the agent's own goodbye. */
+    /** Called when no node has accepted the agent's request to leave. */
     public void onLeaveUndelivered() {
         isUndelivered = true;
     }
@@ -163,7 +176,7 @@ public class LeaseRelease {
         return pending.isPresent();
     }
 
-    /** The membership to say goodbye for now. Report the result to {@link #onResponse}. */
+    /** Returns the membership whose lease to release now. Report the result to {@link #onResponse}. */
     public Optional<PromiseRecord> next(boolean commandsStopped) {
         if (pending.isEmpty() || !timer.isDueElseWake(pending.get().untilNanos) || !commandsStopped || !slot.isFree()) {
             return Optional.empty();
@@ -172,7 +185,11 @@ public class LeaseRelease {
         return slot.acquire(sent);
     }
 
-    /** @param failure empty if a node has taken it */
+    /**
+     * Returns whether the pending release is now complete.
+     *
+     * @param failure empty if a node has accepted the request
+     */
     public boolean onResponse(Optional<String> failure) {
         slot.release();
         if (failure.isPresent()) {

@@ -35,7 +35,7 @@ public final class LocalMember {
     private UUID instance;
     private long incarnation;
 
-    /** From the admission to the end of this incarnation, whatever the lease says. */
+    /** True from the admission to the end of this incarnation, with or without a valid lease. */
     private boolean isAdmitted;
 
     /** The last incarnation that has left the view. */
@@ -45,7 +45,7 @@ public final class LocalMember {
     private String monitor = "";
     private ApplicationLease lease = new ApplicationLease();
 
-    /** As last heard. It holds for the next membership too. */
+    /** Whether the nodes last listed the member as drained. That carries over to the next membership. */
     private boolean drained;
 
     private @Nullable DatagramPath heartbeatPath;
@@ -67,12 +67,15 @@ public final class LocalMember {
         this.instance = instance;
     }
 
-    /** The lead of the present incarnation. */
+    /** Returns the state machine that decides whether the current incarnation leads. */
     public Candidacy candidacy() {
         return candidacy;
     }
 
-    /** For the agent's own use. What the application is told comes from the {@link #readers}. */
+    /**
+     * Returns the current state for the agent's own use. The application gets it from the {@code ReaderRegistry}, which
+     * records each promise.
+     */
     public MemberSnapshot snapshot() {
         return new MemberSnapshot(
                 state,
@@ -90,7 +93,7 @@ public final class LocalMember {
         return leaseEnd().isPresent() && candidacy.leads();
     }
 
-    /** Empty unless a lease is running. */
+    /** Returns when the lease ends; empty if the member has no valid lease. */
     public Optional<Long> leaseEnd() {
         return Optional.ofNullable(state == MemberState.MEMBER ? lease.endsNanos() : null);
     }
@@ -103,7 +106,7 @@ public final class LocalMember {
         return drained;
     }
 
-    /** Whether the successors of this incarnation may have begun. */
+    /** Whether this incarnation has left the view, so that other members may have taken over its work. */
     public boolean hasLost(long oneIncarnation) {
         return oneIncarnation == lostIncarnation;
     }
@@ -118,7 +121,7 @@ public final class LocalMember {
                 : recent.stream().filter(change -> change.number > number).toList();
     }
 
-    /** Ends the lead for the present token, without waiting for a view. */
+    /** Ends the lead for the current token, without waiting for a view. */
     public void stepDown() {
         candidacy.stepDown();
         publish();
@@ -207,7 +210,7 @@ public final class LocalMember {
 
     // ---- output
 
-    /** Reports a change of the lead, if there is one. */
+    /** Prints a change of the lead, if there is one, and wakes everybody who waits for a change. */
     public void publish() {
         long token = leads() ? candidacy.token() : 0;
         if (token != printedToken && printedToken != 0) {

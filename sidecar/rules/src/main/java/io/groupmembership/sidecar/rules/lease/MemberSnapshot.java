@@ -29,13 +29,13 @@ public record MemberSnapshot(
         long atNanos) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** The same as if the nodes had not decided yet: without a token or lease. */
+    /** Returns a copy without token or lease, as if the nodes had not decided on the join yet. */
     public MemberSnapshot withheld() {
         boolean held = state == MemberState.MEMBER || state == MemberState.FENCED;
         return new MemberSnapshot(held ? MemberState.JOINING : state, instance, 0, 0, false, 0, null, null, atNanos);
     }
 
-    /** The same for a reader whose job runs in another process. */
+    /** Returns a copy that does not lead, for a reader whose job runs in another process. */
     public MemberSnapshot withoutLead() {
         return new MemberSnapshot(
                 state, instance, incarnation, token, false, view, leaseEndsNanos, heartbeatPath, atNanos);

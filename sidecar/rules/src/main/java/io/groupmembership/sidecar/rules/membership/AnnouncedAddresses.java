@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.rules.membership;
 
 /**
- * What a join announces.
+ * The addresses that a join announces to the nodes.
  *
  * @param application the application's address, host:port
  * @param heartbeatAddress where nodes send heartbeats

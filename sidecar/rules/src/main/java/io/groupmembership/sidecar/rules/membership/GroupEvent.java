@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param full whether the event lists the whole view (snapshot, reset) or one change (view)
  * @param view the view's number
  * @param leader the memberId of the leader in that view; null if there is none
- * @param listedIncarnation the incarnation that the event lists for the memberId, in the view or as joined; 0 if it lists none
+ * @param listedIncarnation the incarnation that the event lists for the memberId, in the view or as joined; 0 if it
+ *     lists none
  * @param leftReason why the member's own incarnation left; null if the event does not say so
  * @param entry the state of the member's own incarnation as a possible leader; null if the event has none
- * @param boundToRun whether the event shows that the nodes have bound this incarnation to a run of its pod's application
+ * @param boundToRun whether the event shows that the nodes have bound this incarnation to a run of its pod's
+ *     application
  * @param shards null unless the event is the {@link OwnState} of a member
  */
 public record GroupEvent(
@@ -25,7 +27,7 @@ public record GroupEvent(
         @Nullable MemberEntry entry,
         boolean boundToRun,
         @Nullable ShardList shards) {
-    /** For an event about the whole group. */
+    /** Creates an event about the whole group, which has no shards. */
     public GroupEvent(
             boolean full,
             long view,
@@ -37,7 +39,7 @@ public record GroupEvent(
         this(full, view, leader, listedIncarnation, leftReason, entry, boundToRun, null);
     }
 
-    /** The member's own state counts as a whole view, in which nobody else matters. */
+    /** Converts the member's own state. It counts as a full view, in which no other member matters. */
     public static GroupEvent of(OwnState own, String memberId) {
         return new GroupEvent(
                 true,
@@ -67,8 +69,10 @@ public record GroupEvent(
     }
 
     /**
+     * What an event says about the agent's own member. Only an {@link OwnState} has the fields from {@code yields} on.
+     *
      * @param order the member with the lowest order leads; 0 if it can't lead
-     * @param yields whether it was asked to hand the lead over. Only its own state has this and the rest, see {@link OwnState}
+     * @param yields whether the member was asked to hand the lead over
      */
     public record MemberEntry(
             boolean drained,

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * lags behind may not know the member yet.
  */
 public sealed interface GroupEventDecision {
-    /** Still in the group, with a newer view. */
+    /** The member is still in the group, and the view is up to date. */
     record Present(long view, @Nullable String leader) implements GroupEventDecision {}
 
-    /** Nothing new. */
+    /** The agent knows this view already. */
     record Known() implements GroupEventDecision {}
 
-    /** Not in the group since this view. The reason is one of the API's, or {@link #MISSING}. */
+    /** The member is out of the group since this view. The reason is one of the API's, or {@link #MISSING}. */
     record Gone(long view, String reason) implements GroupEventDecision {}
 
     /** Changes before this one are missing, so a full view is needed. */

@@ -8,31 +8,32 @@ import java.util.Optional;
  * Decides what to do if a node has not accepted a join.
  *
  * <p>The rules by status:
+ *
  * <ol>
- *   <li>202: a predecessor's lease is still running. Repeat the request later.
+ *   <li>202: a predecessor's lease is still running. Retry the request later.
  *   <li>409 with a living incarnation: another instance has this memberId. If this process has never been a member,
  *       that is its predecessor, and this instance replaces it. If the incarnation is greater than all that this
  *       process has had, that is its successor, and this instance gives way. Otherwise two processes with the same
  *       memberId would replace each other forever.
- *   <li>409 {@code older-node}, or an unknown field about readiness: not all nodes know checks yet. Keep asking, because
- *       an upgrade may be under way.
+ *   <li>409 {@code older-node}, or an unknown field about readiness: not all nodes know checks yet. Keep trying,
+ *       because an upgrade may be in progress.
  *   <li>Any other 409: the membership of this instance has ended. Another instance may join.
- *   <li>425: the application next to this agent is not running. Repeat the request later.
+ *   <li>425: the application next to this agent is not running. Retry the request later.
  *   <li>408, 429 and all 5xx: temporary. Try another node, after the Retry-After if there is one.
- *   <li>All other 4xx: the request is wrong, and repeating it does not help.
+ *   <li>All other 4xx: the request is wrong, and retrying it does not help.
  * </ol>
  */
 sealed interface JoinDecision {
     /** The longest wait that a node can ask for with Retry-After. */
     Duration MAX_RETRY_AFTER = Duration.ofSeconds(30);
 
-    /** Repeat the request to the same node after this time. */
+    /** Retry the request at the same node after this time. */
     record Await(Duration time) implements JoinDecision {}
 
-    /** Repeat the request to the same node, when the application may be running. */
+    /** Retry the request at the same node, when the application may be running. */
     record AwaitApplication(Duration time, String reason) implements JoinDecision {}
 
-    /** Repeat the request to another node, after this time at the earliest. */
+    /** Retry the request at another node, after this time at the earliest. */
     record TryAnotherNode(Duration time, String reason) implements JoinDecision {}
 
     /** Send a new request that replaces the living incarnation. */

@@ -19,8 +19,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks one node after the other until one has decided on a join. {@link JoinDecision} interprets the responses.
- * Repetitions of a request have the same Idempotency-Key; a different request gets another key.
+ * Asks one node after the other until one has decided on a join. {@link JoinDecision} interprets the responses. Retries
+ * of a request have the same Idempotency-Key; a different request gets another key.
  *
  * <p>The member's addresses are chosen before each request, until a node may know the instance. From then on they stay,
  * because a node takes any later request of that instance for the same join.
@@ -29,24 +29,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JoinStage extends AgentPart implements MemberLifecycle.Stage {
 
-    /** Between joins while a container runs, and the kubelet has not reported that yet. */
+    /** The delay between attempts while a container already runs, but the kubelet has not reported that yet. */
     private static final Duration CONTAINER_START_DELAY = Duration.ofMillis(200);
 
     private static final long MAX_JITTER_MILLIS = 250;
     private static final Duration TIMEOUT_WITHOUT_AGENT = Duration.ofSeconds(30);
     private static final String OWN_ID_HINT = "If both should be members, start each with its own --id";
 
-    /** Between two attempts while another process has the memberId. */
+    /** The delay between attempts while another process has the memberId. */
     private static final Duration NAME_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** The cluster or the namespace has no room. */
+    /** The HTTP status if the cluster or the namespace has no room for another member. */
     private static final int FULL = 507;
 
-    /** With these problems, or if it is full, a node has refused the join. With any other 5xx, it may have accepted it. */
+    /**
+     * The problems that prove, as {@link #FULL} does, that a node has refused the join. After any other 5xx, it may
+     * have accepted it.
+     */
     private static final Set<String> SURELY_REFUSED =
             Set.of(Problem.TYPE_PREFIX + "unavailable", Problem.TYPE_PREFIX + "shutting-down");
 
     /**
+     * The contents of one join request.
+     *
      * @param instance null for a member without an agent
      * @param requestedNanos the same in all requests that may be the same join
      * @param repeats whether an earlier join has announced the addresses, which then can't change
@@ -113,7 +118,7 @@ public final class JoinStage extends AgentPart implements MemberLifecycle.Stage 
         key = factory.randomUuid().toString();
     }
 
-    /** Another join of the same instance. */
+    /** Creates the stage that repeats this instance's join. */
     JoinStage forSameInstance() {
         return new JoinStage(context, lifecycle, readers, leaseRelease, instance, announced ? addresses : null);
     }
@@ -127,8 +132,7 @@ public final class JoinStage extends AgentPart implements MemberLifecycle.Stage 
         if (!announced && !chosen) {
             return Optional.of(new LifecycleAction.ChooseAddress(this, remoteNodes));
         }
-        // a launcher that starts while the join is under way could not have its incarnation, and would wait for a whole
-        // lease
+        // a launcher that starts during the join could not use its incarnation, and would wait for a whole lease
         if (!repeats && known == Known.NOTHING && !readers.hasAllLaunchers()) {
             return Optional.empty();
         }
@@ -156,7 +160,7 @@ public final class JoinStage extends AgentPart implements MemberLifecycle.Stage 
         key = factory.randomUuid().toString();
     }
 
-    /** Ends the errand. Returns whether its result counts. */
+    /** Frees the request slot. Returns whether this is still the current stage, so that the result counts. */
     private boolean completeAction() {
         lifecycle.slot().release();
         return lifecycle.isIn(this);

@@ -13,36 +13,40 @@ import java.util.Optional;
 
 /**
  * Ends the membership of an incarnation, or of an instance whose join may have been accepted. It asks one node after
- * the other, within a time limit. If the member is already gone (404, 409), that counts as success.
+ * the other, within a timeout. If the member is already gone (404, 409), that counts as success.
  *
- * <p>A goodbye lets the next member lead, or take the shards, at once. So if a reader may still rely on a promise, the
- * member is revoked instead: it stays in the view, without work, until its lease has expired. In a group that
- * outlasts outages, the agent waits for the much shorter promise instead, and then says a {@linkplain LeaseRelease late
- * goodbye}.
+ * <p>Leaving lets the next member lead, or take the shards, at once. So if a reader may still rely on a promise, the
+ * member is revoked instead: it stays in the view, without work, until its lease has expired. In a group that outlasts
+ * outages, the agent waits for the much shorter promise instead, and then {@linkplain LeaseRelease releases the lease}.
  */
 public final class LeaveStage extends AgentPart implements MemberLifecycle.Stage {
-    /** For the first attempts of a member with work, in case its node is frozen. */
+    /** The timeout for the first attempts of a member with work. It is short in case the node is frozen. */
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(700);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** A goodbye that takes longer is held up by an outage. */
+    /** If leaving takes longer than this, the agent logs that an outage holds it up. */
     private static final Duration OUTAGE_THRESHOLD = Duration.ofSeconds(5);
 
     /** How long connected readers have to give their promises back. */
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A node checks twice before it reports that the application is still running. Its data may be some seconds old. */
+    /**
+     * How often the nodes may refuse the leave because the application runs. A node checks twice before it reports that
+     * the application is still running. Its data may be some seconds old.
+     */
     private static final int MAX_REFUSALS = 5;
 
     public enum Kind {
         WITHDRAW,
         LEAVE,
         REVOKE,
-        /** A reader with a promise is still connected, whatever a kubelet may report. */
+        /**
+         * Revokes the member, and says that a reader with a promise is still connected, whatever a kubelet may report.
+         */
         REVOKE_RUNNING,
-        /** After a revocation, so that the member gets no more traffic. */
+        /** Drains the member after its revocation, so that it gets no more traffic. */
         DRAIN
     }
 
@@ -104,7 +108,7 @@ public final class LeaveStage extends AgentPart implements MemberLifecycle.Stage
         return request.map(one -> new LifecycleAction.Leave(this, one, attemptTimeout));
     }
 
-    /** Empty while readers may still give their promises back. */
+    /** Chooses between leaving and revoking. Returns empty while readers may still give their promises back. */
     private Optional<Kind> chooseKind() {
         Goodbye mode = lifecycle.leaveMode();
         if (mode != Goodbye.WAIT) {

@@ -25,20 +25,20 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * The life of a member, as long as the agent runs:
+ * Takes the member through these stages, for as long as the agent runs:
  *
  * <ol>
  *   <li>Join as a new instance ({@link JoinStage}).
  *   <li>Accept the incarnation if it is greater than all previous ones. A smaller one comes from another cluster, in
  *       which the numbers that were used as fencing tokens are meaningless: stop.
- *   <li>Follow the member's state ({@link WatchStage}).
+ *   <li>Watch the member's state ({@link WatchStage}).
  *   <li>If somebody else has ended the membership for good: stop. If another instance has replaced this one: stop too,
  *       or, if the agent would just be restarted without knowing its successor, wait until the name is free. If the
  *       incarnation has left for another reason: join again as a new instance.
- *   <li>If the nodes never reached that incarnation: say so, and stay out for a while first ({@link UnreachableBackoff}). If
- *       the application answers the heartbeats, also wait until it does.
+ *   <li>If the nodes never reached that incarnation: log that, and stay out for a while first
+ *       ({@link UnreachableBackoff}). If the application answers the heartbeats, also wait until it does.
  *   <li>If the membership is in doubt, or a node uses an unknown key: join again as the same instance, which repeats
- *       the same join. If no node can decide on it, follow the state again, so that a handover is not missed.
+ *       the same join. If no node can decide on it, watch the state again, so that a handover is not missed.
  *   <li>If a later run of the application asks, or the cluster was recovered: join as a new instance, which replaces
  *       the old one when its lease has run out.
  *   <li>If a stop is requested: leave ({@link LeaveStage}). If a join has no response yet, or must wait: withdraw it.
@@ -50,22 +50,22 @@ public final class MemberLifecycle extends AgentPart {
     private static final Duration STABLE_TIME = Duration.ofMinutes(1);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-    /** What happens beside the errands. */
+    /** The network operations that return at once, so that the lifecycle can call them directly. */
     public interface Network {
-        /** Answer heartbeats for this incarnation, and accept this key in addition. */
+        /** Starts to answer heartbeats for this incarnation, and accepts this key in addition. */
         default void adopt(long incarnation, Optional<HeartbeatKey> key) {}
 
-        /** Answer none until the next incarnation. */
+        /** Stops answering heartbeats until the next incarnation. */
         default void stopAnswering() {}
 
-        /** Close the connection that is kept for the next request. */
+        /** Closes the connection that is kept for the next request. */
         default void disconnect() {}
 
-        /** Send this once, and report the status of an answer to {@link ApplicationPresence#onCheckResponse}. */
+        /** Sends this join once in the background. The status goes to {@link ApplicationPresence#onCheckResponse}. */
         default void repeatJoin(JoinStage.Request join) {}
     }
 
-    /** One part of the life. */
+    /** One stage of the lifecycle. The current stage chooses the next action. */
     interface Stage {
         Optional<LifecycleAction> next();
     }
@@ -90,7 +90,9 @@ public final class MemberLifecycle extends AgentPart {
     private Stage stage = Optional::empty;
     private JoinStage joinStage;
 
-    /** Present while the instance is a member, also while it repeats its join. */
+    /**
+     * The watch of the current incarnation. It is present while the instance is a member, even during a repeated join.
+     */
     private Optional<WatchStage> watch = Optional.empty();
 
     private Optional<Admission> admission = Optional.empty();
@@ -140,12 +142,12 @@ public final class MemberLifecycle extends AgentPart {
         return slot.isFree() ? slot.acquire(stage.next()) : Optional.empty();
     }
 
-    /** Of the errands. */
+    /** Returns the slot that allows one {@link LifecycleAction} at a time. */
     public RequestSlot slot() {
         return slot;
     }
 
-    /** The requests that the {@link Candidacy} calls for. They have their own lane, so nothing delays a handover. */
+    /** The requests that the {@link Candidacy} calls for. They have their own slot, so nothing delays a handover. */
     public RequestRetrier<Step> leadRequests() {
         return leadRequests;
     }
@@ -167,7 +169,9 @@ public final class MemberLifecycle extends AgentPart {
         return watch.map(one -> one.incarnation);
     }
 
-    /** Returns the incarnation whose shard lists to read from an older node now. See {@link MemberShards#nextStream}. */
+    /**
+     * Returns the incarnation whose shard lists to read from an older node now. See {@link MemberShards#nextStream}.
+     */
     public Optional<Long> nextShardStream() {
         return shards.nextStream(watch.filter(WatchStage::lacksShards).map(one -> one.incarnation));
     }
@@ -191,7 +195,7 @@ public final class MemberLifecycle extends AgentPart {
         return end;
     }
 
-    /** Whether the results of this stage's errands still count. */
+    /** Whether the results of this stage's actions still count. */
     boolean isIn(Stage one) {
         return stage.equals(one);
     }
@@ -342,12 +346,15 @@ public final class MemberLifecycle extends AgentPart {
         network.disconnect();
     }
 
-    /** The member may get work, so it needs its stream. */
+    /** Resumes the event stream, because the member may get work. */
     public void expectWork() {
         watch.ifPresent(WatchStage::expectWork);
     }
 
-    /** The lease is back after an outage, so the nodes answer again. */
+    /**
+     * Retries at once, unless the member is idle. A lease that is back after an outage shows that the nodes answer
+     * again.
+     */
     public void onLeaseRegained() {
         if (!isIdle()) {
             watch.ifPresent(WatchStage::skipBackoff);
@@ -356,18 +363,20 @@ public final class MemberLifecycle extends AgentPart {
         }
     }
 
-    /** Empty if work may depend on the agent's next request. */
+    /**
+     * Returns the hint that tells a busy node that this agent can wait; empty if work may depend on its next request.
+     */
     public Optional<HelloHint> hint() {
         return Optional.of(admission.isEmpty() ? HelloHint.NEWCOMER : HelloHint.IDLE)
                 .filter(_ -> isIdle() && !leaseRelease.isPending());
     }
 
-    /** Without a membership, the last one counts. */
+    /** Whether the member expects no work. Between two memberships, the last one decides. */
     boolean isIdle() {
         return watch.map(WatchStage::expectsNoWork).orElse(wasIdle);
     }
 
-    /** Part of each tick. */
+    /** Joins again if the cluster was recovered, and moves a stream that lags behind. */
     public void onTick() {
         if (watch.isEmpty() || !settings.isLeased()) {
             return;
@@ -380,7 +389,7 @@ public final class MemberLifecycle extends AgentPart {
         }
     }
 
-    /** Only another join can show whether the incarnation is still a member. */
+    /** Repeats the join, because nothing else can show whether the incarnation is still a member. */
     void verifyMembership() {
         joinAgain(nextDelay(verifyBackoff));
     }
@@ -393,14 +402,14 @@ public final class MemberLifecycle extends AgentPart {
         return backoff.next();
     }
 
-    /** A node uses an unknown key, which only another join can provide. */
+    /** Repeats the join to get a heartbeat key that a node uses and the agent lacks. */
     public void requestKey() {
         if (watch.filter(this::isIn).isPresent()) {
             joinAgain(Duration.ZERO);
         }
     }
 
-    /** A repeated join makes the nodes check whether the pod's application still runs. */
+    /** Repeats the join in the background, which makes the nodes check whether the pod's application still runs. */
     public void repeatJoin() {
         network.repeatJoin(joinStage.forSameInstance().request());
     }
@@ -461,7 +470,11 @@ public final class MemberLifecycle extends AgentPart {
         return delay;
     }
 
-    /** @param failure empty if it answers, or if the agent can't tell */
+    /**
+     * Joins again, unless the application is known not to answer heartbeats.
+     *
+     * @param failure empty if it answers, or if the agent can't tell
+     */
     public void onApplicationProbed(Optional<String> failure) {
         slot.release();
         if (slot.isCancelled()) {
@@ -475,9 +488,9 @@ public final class MemberLifecycle extends AgentPart {
                 this::joinAsNewInstance);
     }
 
-    // ---- the end of the life
+    // ---- the end of the lifecycle
 
-    /** Leaves within a time limit. Only the first request counts. */
+    /** Leaves within a timeout. Only the first request counts. */
     public void stop(Duration timeout) {
         if (stopNanos.isEmpty()) {
             stopNanos = OptionalLong.of(timer.after(timeout));
@@ -501,7 +514,7 @@ public final class MemberLifecycle extends AgentPart {
         return stopNanos.isPresent();
     }
 
-    /** Whether the agent may exit after a stop. */
+    /** Returns whether the agent may exit. Gives up leaving if the deadline has passed. */
     public boolean pollEnded() {
         boolean isLate = stopNanos.isPresent() && timer.isDueElseWake(stopDeadlineNanos());
         if (isLate && stage instanceof LeaveStage leaveStage) {
@@ -510,7 +523,10 @@ public final class MemberLifecycle extends AgentPart {
         return end.isPresent() || isLate;
     }
 
-    /** Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before that. */
+    /**
+     * Begins to leave. Nodes remove a member as soon as it asks to leave, so it must stop acting as a member before
+     * that.
+     */
     private void leave() {
         boolean isMember = watch.isPresent();
 
@@ -539,7 +555,7 @@ public final class MemberLifecycle extends AgentPart {
                         + member.snapshot().incarnation() + " is over: " + reason);
     }
 
-    /** Ends without a goodbye. */
+    /** Ends the lifecycle without sending anything more to the nodes. */
     public void end(int exitCode, String message) {
         LifecycleAction.End last = new LifecycleAction.End(exitCode, message);
         stopWatching();

@@ -48,7 +48,7 @@ public class StreamSuspension {
         return knownFingerprint != OwnState.NEEDS_STREAM;
     }
 
-    /** The stream has brought the member's state. */
+    /** Called when the stream has brought the member's state. */
     void onState(long fingerprint, long nowNanos) {
         if (fingerprint != knownFingerprint || isSuspended) {
             resume(nowNanos);
@@ -77,7 +77,7 @@ public class StreamSuspension {
         }
     }
 
-    /** Also keeps an open stream for a while. */
+    /** Ends the suspension. If the stream is open already, postpones the next suspension. */
     void resume(long nowNanos) {
         isSuspended = false;
         neededNanos = nowNanos;
@@ -89,7 +89,11 @@ public class StreamSuspension {
         return Duration.ofNanos(SILENT_INTERVALS * intervalNanos + pollPeriodNanos);
     }
 
-    /** @param attempts how many a poll may make: several if no node has answered, because one may be dead */
+    /**
+     * Returns the delay before the next attempt to poll.
+     *
+     * @param attempts how many a poll may make: several if no node has answered, because one may be dead
+     */
     Duration delayAfterFailure(int attempts) {
         return ++failedAttempts % attempts == 0 ? Duration.ofNanos(pollPeriodNanos) : Duration.ZERO;
     }

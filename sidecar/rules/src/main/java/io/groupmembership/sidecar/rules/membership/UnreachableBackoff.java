@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides how long a member stays out after the nodes have admitted it and never reached it. If it joined again at once,
- * it would be in the view nearly all the time, and might lead without working.
+ * Decides how long a member stays out after the nodes have admitted it and never reached it. If it joined again at
+ * once, it would be in the view nearly all the time, and might lead without working.
  *
- * <p>The pause is one lease, and doubles with each such incarnation in a row, up to {@value #MAX_LEASES} leases or five
- * minutes. Up to a quarter less, so that agents behind one firewall don't return together. Not thread-safe.
+ * <p>The delay is one lease, and doubles with each such incarnation in a row, up to {@value #MAX_LEASES} leases or five
+ * minutes. It is randomly up to a quarter shorter, so that agents behind one firewall don't return together. Not
+ * thread-safe.
  */
 public final class UnreachableBackoff {
     private static final int MAX_LEASES = 8;
@@ -20,7 +21,7 @@ public final class UnreachableBackoff {
     enum HeartbeatOutcome {
         CONFIRMED,
         NEVER_CONFIRMED,
-        /** The application answers them, and the nodes have removed the member for its silence. */
+        /** The application answers the heartbeats itself, and the nodes have removed the member for its silence. */
         REMOVED_AS_CRASHED,
         /** The membership has ended for another reason. */
         UNKNOWN
@@ -34,9 +35,9 @@ public final class UnreachableBackoff {
     }
 
     /**
-     * Call this when an incarnation has ended. Returns empty if the nodes may have reached it.
+     * Returns how long to stay out after an incarnation has ended; empty if the nodes may have reached it.
      *
-     * @param lasted since its admission
+     * @param lasted the time since its admission
      */
     Optional<Duration> delayAfter(HeartbeatOutcome outcome, Duration lasted, JoinResponse.Lease policy) {
         Duration interval = Duration.ofMillis(policy.intervalMillis());

@@ -16,15 +16,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one incarnation of the member, with one event stream at a time. If that breaks, it is resumed at another node
+ * Watches one incarnation of the member, with one event stream at a time. If that breaks, it is resumed at another node
  * after a random wait. If it lags behind the heartbeats, it is moved at once, as {@link StreamLag} decides.
  *
  * <p>An idle member waits longer, and gives each node more time. Thousands of them may lose their streams together, and
  * must not keep out the members that have work. Most of the time it has no stream: see {@link StreamSuspension}.
  *
- * <p>A node sends the member's {@link OwnState}. An older node answers the same request with all views of the group. They
- * start with the change that added the member, so that a join into a large group does not require the whole view. If
- * they lack a change, a full view is requested.
+ * <p>A node sends the member's {@link OwnState}. An older node answers the same request with all views of the group.
+ * They start with the change that added the member, so that a join into a large group does not require the whole view.
+ * If they lack a change, a full view is requested.
  *
  * <p>It keeps its position while the agent repeats its join, so that it misses no change.
  */
@@ -33,10 +33,12 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
     private static final Duration STABLE_STREAM_TIME = Duration.ofSeconds(5);
     private static final int MAX_DOUBTS = 3;
 
-    /** The time to replace a stream that has ended, is behind or is overdue, before the agent counts as disconnected. */
+    /**
+     * The time to replace a stream that has ended, is behind or is overdue, before the agent counts as disconnected.
+     */
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(2);
 
-    /** The same for a suspended stream. It allows for one attempt at a node that has died meanwhile. */
+    /** The time to reopen a suspended stream. It allows for one attempt at a node that has died meanwhile. */
     private static final Duration RESUME_TIME = Duration.ofSeconds(3);
 
     private enum StreamKind {
@@ -64,7 +66,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
     /** Whether the change that the agent is about to learn leaves its member without work. */
     private boolean staysIdle;
 
-    /** Of the last event. */
+    /** The kind of stream that the last event came from. */
     private StreamKind streamKind = StreamKind.UNKNOWN;
 
     /** How often in a row a node had no view that is new enough, did not know the group, or refused access to it. */
@@ -102,7 +104,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
         openedNanos = timer.now();
         progressNanos = openedNanos;
         lag.progressed(openedNanos);
-        // from now on, there is a time to move it
+        // the stream now has a deadline, for which a waiting thread must wake up
         timer.signalChange();
         // an older node must send at least one event, which shows what kind of stream it is
         long after = streamKind == StreamKind.OWN_STATE ? knownView - 1 : knownView;
@@ -179,7 +181,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
         return !isConnected() && connectingUntilNanos - timer.now() > 0;
     }
 
-    /** The member may get work, so it must not wait for a stream as an idle member does. */
+    /** Opens the stream without the waits of an idle member, because the member may get work. */
     void expectWork() {
         staysIdle = expectsNoWork();
         needStream(false);
@@ -224,7 +226,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
     }
 
     private void markConnected() {
-        // a stream of the whole group has rare keep-alives, and the caller ends it if they stay out
+        // a stream of the whole group has rare keep-alives, and the caller ends it if they stop
         Duration quiet =
                 streamKind == StreamKind.OWN_STATE ? Duration.ofNanos(OwnState.REPEAT_NANOS) : Duration.ofMinutes(1);
         connectedUntilNanos = timer.after(quiet.plus(RECONNECT_TIME));
@@ -234,7 +236,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
         connectedUntilNanos = Math.min(connectedUntilNanos, timer.after(RECONNECT_TIME));
     }
 
-    /** The parameters are explained at {@link StreamLag}. */
+    /** Checks whether the stream lags behind a heartbeat. The parameters are explained at {@link StreamLag}. */
     public void onHeartbeat(long view, long position, long intervalNanos) {
         boolean wasIdle = isIdle();
         lag.heardOf(view, position, intervalNanos, timer.now());
@@ -250,7 +252,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
         lag.leaseEndsAt(endsNanos, timer.now());
     }
 
-    /** The stream has brought some bytes. */
+    /** Called when the stream has brought some bytes. */
     public void onProgress() {
         progressNanos = timer.now();
         lag.progressed(progressNanos);
@@ -259,7 +261,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
         }
     }
 
-    /** Returns whether to read on. */
+    /** Applies an event of the stream. Returns whether to keep reading. */
     public boolean onEvent(GroupEvent event) {
         if (!lifecycle.isIn(this)) {
             return false;
@@ -311,9 +313,9 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
     }
 
     /**
-     * The stream has ended, or did not begin. Returns whether to try another node.
+     * Called when the stream has ended, or did not begin. Returns whether to try another node.
      *
-     * @param status of the response; 0 if there was none
+     * @param status the status of the response; 0 if there was none
      */
     public boolean onStreamEnded(int status, Optional<String> failure) {
         RequestSlot slot = lifecycle.slot();

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.rules.output;
 
-/** Takes what the user should know, besides the changes of state. Never waits. */
+/** Receives the messages for the user, other than the changes of state. Its methods must not block. */
 public interface AgentLog {
     void warn(String text);
 
-    /** For a remark that recurs while its cause lasts. Most repetitions are dropped. */
+    /** Logs a message that recurs while its cause lasts. Most repetitions are dropped. */
     void warnThrottled(String text);
 }

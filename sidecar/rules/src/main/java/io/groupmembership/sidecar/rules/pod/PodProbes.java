@@ -15,35 +15,39 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>A standby passes. A leader gets its application's result.
- *   <li>Delays and the startup probe count from the start of each run. The kubelet would use them up while the pod stands
- *       by, so the startup probe takes the place of the liveness probe until it passes. It may fail for as long as its
- *       failures would take.
- *   <li>The member is ready once all containers have started, and while their readiness probes pass by their thresholds.
- *       The first success is awaited eagerly, because nobody serves until then.
+ *   <li>Delays and the startup probe count from the start of each run. The kubelet would use them up while the pod
+ *       stands by, so the startup probe takes the place of the liveness probe until it passes. It may fail for as long
+ *       as its failures would take.
+ *   <li>The member is ready once all containers have started, and while their readiness probes pass by their
+ *       thresholds. The first success is awaited eagerly, because nobody serves until then.
  * </ol>
  */
 public final class PodProbes {
     private static final Duration MIN_DELAY = Duration.ofMillis(250);
 
-    /** What follows from the kubelet's question. */
+    /** What to do about a request for a probe or a hook. */
     public sealed interface Step {}
 
-    /** @param failure empty for a pass */
+    /**
+     * Answer with this result.
+     *
+     * @param failure empty for a pass
+     */
     public record Verdict(Optional<String> failure) implements Step {
         static final Verdict PASS = new Verdict(Optional.empty());
     }
 
-    /** Try this, and report the result to {@link #onResult}. */
+    /** Run this probe, and report the result to {@link #onResult}. */
     public record Attempt(DeclaredProbe probe, long token) implements Step {}
 
-    /** Ask again after a pause. */
+    /** Tell the caller to ask again later. */
     public record Pending() implements Step {}
 
     private static final class Tally {
         boolean passes;
         boolean hasSucceeded;
 
-        /** The results in a row that contradict {@link #passes}. */
+        /** The number of consecutive results that contradict {@link #passes}. */
         int against;
     }
 
@@ -53,7 +57,7 @@ public final class PodProbes {
     private final PreStopHooks hooks;
     private final Map<DeclaredProbe, Tally> tallies = new HashMap<>();
 
-    /** Of the present run; 0 in a standby. */
+    /** The fencing token of the current run; 0 in a standby. */
     private long token;
 
     private long startedNanos;
@@ -67,7 +71,7 @@ public final class PodProbes {
         this.hooks = hooks;
     }
 
-    /** Empty if the pod has no such probe. */
+    /** Decides how to answer a probe of the kubelet. Returns empty if the pod has no such probe. */
     public Optional<Step> onRequest(String container, DeclaredProbe.Kind kind) {
         trackCurrentRun();
         boolean isReadiness = kind == DeclaredProbe.Kind.READINESS;
@@ -111,7 +115,7 @@ public final class PodProbes {
         return Optional.of(new Attempt(probe, token));
     }
 
-    /** The same for a launcher, which tries its container's commands. It gets a verdict once none is left. */
+    /** Returns the next exec probe that this container's launcher should run, or a verdict once none is left. */
     public Step nextCommand(String container) {
         trackCurrentRun();
         List<DeclaredProbe> awaited = unproven()

@@ -6,15 +6,16 @@ import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentPart;
 
 /**
- * Whether a pod's release is known to work, so that Kubernetes may count the pod as ready. It is, once the pod has led
- * and been ready for the trial's time without a break, and its liveness probes pass, or once the operator says that another pod of the release has.
+ * Decides whether a pod's release is known to work, so that Kubernetes may count the pod as ready. The trial is passed
+ * once the pod has led and been ready for the trial's time without a break, and its liveness probes pass. It is also
+ * passed once the operator says that another pod of the release has passed it.
  */
 public final class RolloutTrial extends AgentPart {
     private final ApplicationState application;
     private final PodProbes probes;
     private boolean passed;
 
-    /** The run that works, and since when; 0 if none does. */
+    /** The fencing token of the run that has worked since {@link #sinceNanos}; 0 if none works. */
     private long token;
 
     private long sinceNanos;
@@ -30,7 +31,9 @@ public final class RolloutTrial extends AgentPart {
         passed = true;
     }
 
-    /** Ask after each change until it is true, so that no break goes unnoticed. */
+    /**
+     * Returns whether the trial is passed. Until it is, call this after each change, so that no break goes unnoticed.
+     */
     public boolean pollPassed() {
         if (passed) {
             return true;

@@ -60,7 +60,10 @@ public final class ApplicationPresence extends AgentPart {
         isUndecided = false;
     }
 
-    /** A process asks that may use this incarnation. Its last request may arrive after its stream has broken. */
+    /**
+     * Called for a request of a process that may use this incarnation. Its last request may arrive after its stream has
+     * broken.
+     */
     void onRequest() {
         if (launchers == 0) {
             markPresent();
@@ -72,8 +75,8 @@ public final class ApplicationPresence extends AgentPart {
     }
 
     /**
-     * A process asks that may belong to a new run of the application, which must not use this incarnation. The older the
-     * process is, the less often the nodes are asked.
+     * Called for a request of a process that may belong to a new run of the application, and then must not use this
+     * incarnation. The older the process is, the less often the nodes are asked.
      */
     void onRequestOfLaterProcess(long startedNanos, boolean nodesCanTell) {
         if (member.snapshot().state() != MemberState.MEMBER
@@ -100,14 +103,14 @@ public final class ApplicationPresence extends AgentPart {
         return isMissing;
     }
 
-    /** @param status of the answer to the repeated join; 0 if there was none */
+    /** Takes the HTTP status of the repeated join; 0 if there was no response. */
     public void onCheckResponse(int status) {
         isUndecided = status == 0 || status >= 500;
         needsCheck = isUndecided || status == 429;
         timer.signalChange();
     }
 
-    /** Part of each tick. */
+    /** Decides whether the application is missing, and keeps the member from leading while it is. */
     public void onTick(ReaderRegistry readers) {
         if (!settings.isSidecar() || watchedIncarnation.get().isEmpty()) {
             return;

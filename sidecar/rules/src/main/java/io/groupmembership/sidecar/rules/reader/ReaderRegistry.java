@@ -17,9 +17,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the readers of the local API about the member, and keeps track of what they were told. */
+/**
+ * Answers the readers of the local API, and keeps track of what they were promised. A reader is a process of the
+ * application that asks the agent whether its member leads.
+ */
 public final class ReaderRegistry extends AgentPart {
-    /** A reader whose answer is withheld must keep asking, because that makes the nodes check its pod. */
+    /** How often a reader whose answer is withheld must ask again. Its requests make the nodes check its pod. */
     public static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration NEW_LAUNCHER_AGE = Duration.ofSeconds(3);
@@ -32,7 +35,9 @@ public final class ReaderRegistry extends AgentPart {
      *     gets no grace time, or no more
      */
     public record Answer(MemberSnapshot self, OptionalLong receipt, StopTime stopTime, OptionalLong graceEndsNanos) {
-        /** What makes an event: a change of anything else, such as the view, waits for the next one. */
+        /**
+         * The fields whose change causes an event. A change of any other, such as the view, waits for the next event.
+         */
         private List<?> eventFields() {
             return List.of(
                     self.state(),
@@ -105,20 +110,20 @@ public final class ReaderRegistry extends AgentPart {
         return reader;
     }
 
-    /** Returns false if the reader still has a promise. */
+    /** Records that the reader has stopped leading. Returns false if it still has a promise. */
     public boolean acknowledge(String name, long receipt) {
         timer.signalChange();
         return member.candidacy().acknowledged(name, receipt, timer.now());
     }
 
-    /** The reader has stopped for good: ends its stream and its promise. */
+    /** Ends the stream and the promise of a reader that has stopped for good. */
     public void close(String name) {
         end(connected.remove(name));
         member.candidacy().closed(name);
         timer.signalChange();
     }
 
-    /** No process is left of the command. That ends their own promises too. */
+    /** Called when no process of the command is left. That ends the promises to those processes too. */
     public void onApplicationEnded() {
         member.candidacy().applicationEnded(connected.keySet());
     }
@@ -164,7 +169,7 @@ public final class ReaderRegistry extends AgentPart {
         return member.candidacy().goodbye(applicationEnded, connected.keySet(), timer.now());
     }
 
-    /** The named readers that are connected, and may use this incarnation. */
+    /** Counts the named readers that are connected, and may use this incarnation. */
     long countCurrent(boolean onlyLaunchers) {
         return connected.values().stream()
                 .filter(reader -> (reader.belongsToLauncher || !onlyLaunchers) && isCurrent(reader.startedNanos))
@@ -175,7 +180,10 @@ public final class ReaderRegistry extends AgentPart {
         return !settings.isSidecar() || startedNanos.isEmpty() || lending.mayHave(startedNanos.getAsLong());
     }
 
-    /** Whether a process must not learn the present incarnation, as defined in {@link Lending}. Also reacts to that. */
+    /**
+     * Returns whether a process must not learn the current incarnation, as {@link Lending} defines it. Also reports the
+     * request to the {@link ApplicationPresence}, which may make the member join again.
+     */
     public boolean checkWithheld(OptionalLong startedNanos) {
         if (isCurrent(startedNanos)) {
             presence.onRequest();
@@ -193,7 +201,7 @@ public final class ReaderRegistry extends AgentPart {
         }
     }
 
-    /** One request or stream. */
+    /** One request or stream of a reader. */
     public final class Reader {
         private final String name;
         private final OptionalLong startedNanos;
@@ -213,13 +221,15 @@ public final class ReaderRegistry extends AgentPart {
             return ended;
         }
 
-        /** The answer that the reader gets now, which is a promise if the member leads. Empty after its end. */
+        /**
+         * Returns the reader's current answer, which is a promise if the member leads; empty once the reader has ended.
+         */
         public Optional<Answer> answer() {
             return answer(false);
         }
 
         /**
-         * The same for a stream, but empty unless it differs from the last one.
+         * Returns the next event of a stream: the current answer, if it differs from the last one.
          *
          * @param isLauncher whether to hold the lead while the reader's command uses its grace time
          */
@@ -256,7 +266,7 @@ public final class ReaderRegistry extends AgentPart {
             return Optional.of(new Answer(self, receipt, time, killAtNanos));
         }
 
-        /** Returns false if another reader has the job. */
+        /** Promises the lead until the lease ends. Returns false if another reader has the job. */
         private boolean promiseLead() {
             long untilNanos = member.leaseEnd().orElseThrow();
             if (work.job.isPresent()) {
@@ -301,7 +311,7 @@ public final class ReaderRegistry extends AgentPart {
                     .filter(endNanos -> !ended && member.candidacy().prolong(name, endNanos, timer.now()));
         }
 
-        /** The connection is over. The reader keeps its promise, because it may still be running. */
+        /** Called when the connection is over. The reader keeps its promise, because it may still be running. */
         public void onDisconnected() {
             if (connected.remove(name, this)) {
                 presence.onStreamEnded();

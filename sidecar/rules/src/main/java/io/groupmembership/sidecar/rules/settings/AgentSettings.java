@@ -9,14 +9,17 @@ import java.util.Optional;
 
 /** The options that the rules depend on. */
 public interface AgentSettings {
-    /** Shorter than most leases: a predecessor that has crashed is replaced when its lease has expired. */
+    /**
+     * How long a predecessor has to end before it is replaced. It is shorter than most leases, so one that has crashed
+     * is replaced as soon as its lease has expired.
+     */
     Duration NOTICE = Duration.ofSeconds(10);
 
     String group();
 
     String memberId();
 
-    /** For people. */
+    /** The member's name as messages show it. */
     String memberName();
 
     /** Whether the user has set the memberId. */
@@ -58,7 +61,7 @@ public interface AgentSettings {
 
     Optional<? extends HealthCheckTiming> check();
 
-    /** Those of the containers that run only while the pod leads. */
+    /** The probes of the containers that run only while the pod leads. */
     default List<DeclaredProbe> probes() {
         return List.of();
     }
@@ -78,12 +81,14 @@ public interface AgentSettings {
         return Optional.empty();
     }
 
-    /** Only an agent that answers the heartbeats itself can be fenced. */
+    /** Whether the member has a lease. Only an agent that answers the heartbeats itself can be fenced. */
     default boolean isLeased() {
         return heartbeat() == HeartbeatMode.UDP;
     }
 
-    /** If the application answers heartbeats and there is no command, one join is enough and no agent is needed. */
+    /**
+     * Whether the process exits after one join. It does if the application answers heartbeats and there is no command.
+     */
     default boolean joinsOnceOnly() {
         return !isLeased() && !hasCommand();
     }
@@ -98,7 +103,7 @@ public interface AgentSettings {
         return whileLeader().isPresent() || perShard().isPresent();
     }
 
-    /** Whether a process outlives the agent, and says goodbye for it once its commands have ended. */
+    /** Whether a process outlives the agent, and releases its lease once its commands have ended. */
     default boolean hasSupervisor() {
         return hasCommand() && isLeased();
     }
@@ -118,8 +123,8 @@ public interface AgentSettings {
      * How long another process with the memberId has to end before this one replaces it; empty if this one waits.
      *
      * <p>A member with the name that the user has set is this process's predecessor, which usually ends soon. If it
-     * does not, it may be another process by mistake, so there is time to notice that. Two processes that are both named
-     * after their host are more likely different members. The nodes themselves know which pod replaces another.
+     * does not, it may be another process by mistake, so there is time to notice that. Two processes that are both
+     * named after their host are more likely different members. The nodes themselves know which pod replaces another.
      */
     default Optional<Duration> replacesAfter() {
         return isNamed() ? Optional.of(isPod() ? Duration.ZERO : NOTICE) : Optional.empty();

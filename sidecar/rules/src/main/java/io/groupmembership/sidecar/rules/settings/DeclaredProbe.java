@@ -29,6 +29,8 @@ public record DeclaredProbe(
     }
 
     /**
+     * The request that an HTTP or TCP probe sends.
+     *
      * @param url with the scheme http, https or tcp
      * @param headers complete lines
      */

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The options of {@code --while-leader}.
  *
- * @param stopTime between SIGTERM and SIGKILL, unless the group's policy leaves less
+ * @param stopTime the time between SIGTERM and SIGKILL, unless the group's policy leaves less
  * @param isStopTimeGiven whether the user has chosen it
  * @param orSkip whether to run once, and only if the member leads at once
  * @param hold how long to keep the lead at least, from the command's start

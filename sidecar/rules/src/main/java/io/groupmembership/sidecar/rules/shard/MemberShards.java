@@ -23,16 +23,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the application which shards it has, as the {@link Ownership} of the present incarnation decides. Once the
- * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send them
- * on a stream of their own.
+ * Tells the application which shards it has, as the {@link Ownership} of the current incarnation decides. Once the
+ * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send
+ * them on a stream of their own.
  */
 public final class MemberShards extends AgentPart {
 
-    /** @param failures empty if the nodes know them, or can't store them */
+    /**
+     * What the member tells the nodes: how many shards it can take, which it has released, and which are failing.
+     *
+     * @param failures empty if the nodes know them, or can't store them
+     */
     public record Report(int capacity, List<Grant> released, Optional<List<ShardFailure>> failures) {}
 
-    /** No request to the local API can name this reader. */
+    /** The reader's name for the agent's own commands. No request to the local API can use it. */
     private static final String COMMAND_READER = "the command";
 
     private final ApplicationState application;
@@ -95,7 +99,10 @@ public final class MemberShards extends AgentPart {
 
     // ---- the nodes
 
-    /** Runs the action once, so that members without shards need no thread and no stream for them. */
+    /**
+     * Sets an action that runs once, when shards are first requested. So members without shards need no thread and no
+     * stream for them.
+     */
     public void onFirstRequest(Runnable action) {
         onFirstRequest = action;
     }
@@ -149,17 +156,20 @@ public final class MemberShards extends AgentPart {
                 .or(() -> unreported.map(_ -> new Report(list.capacity(), List.of(), unreported)));
     }
 
-    /** Of the stream of lists. */
+    /** Returns the slot for the separate stream on which older nodes send shard lists. */
     public RequestSlot slot() {
         return slot;
     }
 
-    /** The incarnation whose lists to read now. Report the end of the stream to {@link #onStreamEnded}. */
+    /**
+     * Returns the given incarnation if its stream of lists should be opened now. Report the end of the stream to
+     * {@link #onStreamEnded}.
+     */
     public Optional<Long> nextStream(Optional<Long> incarnation) {
         return wasRequested && slot.isFree() ? slot.acquire(incarnation) : Optional.empty();
     }
 
-    /** Returns whether to read on. */
+    /** Applies a list from the separate stream. Returns whether to keep reading. */
     public boolean onList(long incarnation, ShardList list) {
         if (incarnation != member.snapshot().incarnation()) {
             return false;
@@ -216,7 +226,7 @@ public final class MemberShards extends AgentPart {
         return poll;
     }
 
-    /** The reader says which of its shards keep failing. Call this with each of its requests. */
+    /** Records which of the reader's shards keep failing. Call this with each of its requests. */
     public void reportFailing(String reader, Set<Integer> shards) {
         ownership.shardsOf(reader).filter(_ -> hasList()).ifPresent(grants -> {
             Set<Integer> held = shards.isEmpty() && failures.isEmpty()
@@ -231,17 +241,19 @@ public final class MemberShards extends AgentPart {
         return Math.min(capacity, settings.maxShards());
     }
 
-    /** A request that waits for news. */
+    /** A long poll: a request that waits until the reader's shards or lease change. */
     public final class Poll {
         private final String reader;
         private final long after;
         private final long deadlineNanos;
         private boolean disconnected;
 
-        /** A reader that never acknowledges would use up the whole grace time. */
+        /**
+         * Whether the reader acknowledges stopped shards. Others get no grace time, because they would use it all up.
+         */
         private boolean acknowledges;
 
-        /** Null if the answer is withheld. */
+        /** The ownership of the incarnation that was current when the poll began; null if the answer is withheld. */
         private final @Nullable Ownership polled;
 
         private Poll(String reader, long after, @Nullable Ownership polled, long waitNanos) {
@@ -251,7 +263,7 @@ public final class MemberShards extends AgentPart {
             this.deadlineNanos = timer.now() + waitNanos;
         }
 
-        /** Empty until it is due. It is a promise. */
+        /** Returns the answer, which is a promise; empty until it is due. */
         public Optional<Ownership.Answer> answer() {
             long nowNanos = timer.now();
             boolean isOver = disconnected || timer.isDueElseWake(deadlineNanos);
@@ -282,13 +294,13 @@ public final class MemberShards extends AgentPart {
         }
     }
 
-    /** The reader has stopped all shards for good. */
+    /** Called when the reader has stopped all shards for good. */
     public void leave(String reader) {
         ownership.leaves(reader, timer.now());
         timer.signalChange();
     }
 
-    /** As {@link Ownership#supervise}. */
+    /** Returns the shards for which the agent should run its command. See {@link Ownership#supervise}. */
     public Ownership.Answer supervise(int capacity, Set<Grant> running) {
         long nowNanos = timer.now();
         Optional<Ownership.Report> before = ownership.report(nowNanos);

@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps track of the shards whose commands end early. The pause before the next start doubles each time. After three
- * ends with an error in a row, a shard is failing, until a run has lasted or succeeded. An application that
- * takes shards through the local API says itself which of them are failing.
+ * Keeps track of the shards whose commands end early. The delay before the next start doubles each time. After three
+ * ends with an error in a row, a shard is failing, until a run has lasted or succeeded. An application that takes
+ * shards through the local API says itself which of them are failing.
  *
  * <p>A member that avoids failing shards goes on reporting them after they have moved, so that they don't come back at
- * once. That absence doubles too, in case the fault lasts.
+ * once. That time doubles too, in case the fault lasts.
  */
 public final class ShardFailureTracker {
-    /** Also the longest pause. */
+    /** A run that lasts this long clears its shard's history. This is also the maximum delay before a restart. */
     private static final Duration STABLE_RUN_TIME = Duration.ofSeconds(30);
 
     private static final int ERRORS_TO_FAIL = 3;
@@ -45,7 +45,7 @@ public final class ShardFailureTracker {
         this.avoidsFailing = avoidsFailing;
     }
 
-    /** Returns the pause. */
+    /** Records an early exit, and returns the delay before the next start. */
     public Duration onExit(int shard, int exitCode) {
         FailureHistory before = histories.getOrDefault(shard, new FailureHistory(0, 0, 0, 0));
         Duration delay = doubled(Duration.ofSeconds(1), before.earlyEnds, STABLE_RUN_TIME);
@@ -78,7 +78,9 @@ public final class ShardFailureTracker {
                         histories.put(shard, new FailureHistory(0, ERRORS_TO_FAIL, ShardFailure.NO_EXIT_CODE, 0)));
     }
 
-    /** The member has these shards now, of so many. Returns what the nodes should know. */
+    /**
+     * Takes the shards that the member holds and the group's shard count. Returns the failures to report to the nodes.
+     */
     public List<ShardFailure> update(Set<Integer> held, int newCount) {
         if (newCount != count) {
             count = newCount;
@@ -103,7 +105,10 @@ public final class ShardFailureTracker {
                 .toList();
     }
 
-    /** Begins one if there is none. Only the agent's restart makes it short again. */
+    /**
+     * Returns whether the time to avoid moved shards is over, and begins that time if it is not running. Only a restart
+     * of the agent makes it short again.
+     */
     private boolean pollAvoidanceEnd() {
         if (avoidanceEndsNanos.isEmpty()) {
             avoidanceEndsNanos = OptionalLong.of(timer.after(doubled(MIN_AVOIDANCE, avoidances++, MAX_AVOIDANCE)));

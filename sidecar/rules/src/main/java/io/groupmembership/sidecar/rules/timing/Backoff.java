@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff with full jitter: the n-th wait is random between zero and {@code base * 2^n}, at most {@code
- * most}. So agents that fail together don't retry together.
+ * Exponential backoff with full jitter: the n-th wait is random between zero and {@code base * 2^n}, at most
+ * {@code max}. So agents that fail together don't retry together.
  *
  * <p>See "Exponential Backoff And Jitter", AWS Architecture Blog, 2015. Not thread-safe.
  */
@@ -14,7 +14,7 @@ public final class Backoff {
 
     private static final Duration DEFAULT_BASE = Duration.ofMillis(100);
 
-    /** With the usual base, the first wait of an idle member is up to 1.6 s. */
+    /** With the default base, the first wait of an idle member is up to 1.6 s. */
     private static final int IDLE_DOUBLINGS = 4;
 
     private final long baseNanos;
@@ -28,12 +28,12 @@ public final class Backoff {
         this.random = random;
     }
 
-    /** For joins, streams and reports. */
+    /** Creates the backoff for joins, streams and reports. */
     public static Backoff forRequests(RandomGenerator random) {
         return new Backoff(DEFAULT_BASE, Duration.ofSeconds(5), random);
     }
 
-    /** An agent that leaves gets no heartbeat that tells it when the nodes are back, so it asks more often. */
+    /** Creates a shorter backoff for leaving, because no heartbeat then tells the agent that the nodes are back. */
     public static Backoff forLeaving(RandomGenerator random) {
         return new Backoff(DEFAULT_BASE, Duration.ofSeconds(1), random);
     }

@@ -7,14 +7,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Repeats a request until its effect shows, whatever a node answers. A different request does not wait for a pause. */
+/**
+ * Retries a request until its effect is visible, whatever a node answers. A different request is sent without delay.
+ */
 public final class RequestRetrier<T> {
     /** A request of one incarnation. */
     public record Request<T>(long incarnation, T content) {}
 
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
-    /** Short at first, because the work stands still, and the node may be frozen. */
+    /** The first timeout is short, because work is waiting and the node may be frozen. */
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
 
     private static final int MAX_DOUBLINGS = 2;
@@ -68,7 +70,7 @@ public final class RequestRetrier<T> {
         return FIRST_TIMEOUT.multipliedBy(1L << Math.clamp(timeouts - 1, 0, MAX_DOUBLINGS));
     }
 
-    /** Repeats a request that has failed without further delay. */
+    /** Ends the backoff of a request that has failed. */
     public void skipBackoff() {
         if (failed) {
             backoff.reset();
@@ -76,12 +78,12 @@ public final class RequestRetrier<T> {
         }
     }
 
-    /** Whether the present request is of this kind, and its last attempt has failed. */
+    /** Whether the current request is of this kind, and its last attempt has failed. */
     public boolean hasFailed(Predicate<T> kind) {
         return failed && last.map(Request::content).filter(kind).isPresent();
     }
 
-    /** @param failure empty if a node has taken the request */
+    /** @param failure empty if a node has accepted the request */
     public void onResponse(Optional<String> failure) {
         slot.release();
         failed = failure.isPresent();

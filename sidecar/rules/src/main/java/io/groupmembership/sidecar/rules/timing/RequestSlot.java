@@ -3,7 +3,7 @@ package io.groupmembership.sidecar.rules.timing;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Lets one call be under way at a time, with pauses in between. */
+/** Allows one request in flight at a time, with a delay before the next one. */
 public final class RequestSlot {
     private final WakeupTimer timer;
     private boolean inFlight;
@@ -34,7 +34,7 @@ public final class RequestSlot {
         return call;
     }
 
-    /** Sets how to abort the call that is under way. Its end must be reported all the same. */
+    /** Sets how to abort the request in flight. The end of an aborted request must still be reported. */
     public void setAbortAction(Runnable newAbort) {
         abort = newAbort;
         if (cancelled) {
@@ -42,7 +42,7 @@ public final class RequestSlot {
         }
     }
 
-    /** Ends the call and the pause. */
+    /** Aborts the request in flight, and ends the delay before the next one. */
     public void cancel() {
         if (inFlight && !cancelled) {
             cancelled = true;

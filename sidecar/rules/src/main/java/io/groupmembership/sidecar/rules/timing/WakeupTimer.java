@@ -2,7 +2,10 @@ package io.groupmembership.sidecar.rules.timing;
 
 import java.time.Duration;
 
-/** The present moment, and when the rules must be asked again. All times are those of the boot clock. */
+/**
+ * Holds the current time, and collects the earliest time at which the rules must run again. It has no thread: the
+ * caller of the rules does the waiting. All times are those of the boot clock.
+ */
 public final class WakeupTimer {
     private static final long IDLE_NANOS = Duration.ofHours(1).toNanos();
 
@@ -27,7 +30,7 @@ public final class WakeupTimer {
         return Duration.ofNanos(nowNanos - thenNanos);
     }
 
-    /** If not, the rules are asked again at that time. */
+    /** Returns whether this time has come. If it has not, schedules a wake-up for it. */
     public boolean isDueElseWake(long atNanos) {
         wakeIn(atNanos - nowNanos);
         return atNanos - nowNanos <= 0;
@@ -41,7 +44,7 @@ public final class WakeupTimer {
         return waitNanos;
     }
 
-    /** Everybody who waits must ask again. */
+    /** Records a change of state, so that everybody who waits checks the rules again. */
     public void signalChange() {
         version++;
     }
