@@ -26,50 +26,10 @@ public record GroupSpec(
         @Nullable ShardsSpec shards,
         @Nullable Boolean preempt,
         @Nullable Integer outlastSeconds) {
-    public static final GroupSpec EMPTY = new GroupSpec(null, null, null, null, null);
-
-    public GroupSpec(
-            @Nullable ClusterRef clusterRef,
-            @Nullable Heartbeat heartbeat,
-            @Nullable Integer maxMembers,
-            @Nullable String service,
-            @Nullable String leaderService,
-            @Nullable ShardsSpec shards) {
-        this(clusterRef, heartbeat, maxMembers, service, leaderService, shards, null, null);
-    }
-
-    /** Without shards. */
-    public GroupSpec(
-            @Nullable ClusterRef clusterRef,
-            @Nullable Heartbeat heartbeat,
-            @Nullable Integer maxMembers,
-            @Nullable String service,
-            @Nullable String leaderService) {
-        this(clusterRef, heartbeat, maxMembers, service, leaderService, null);
-    }
-
-    public GroupSpec withShards(@Nullable ShardsSpec value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, leaderService, value, preempt, outlastSeconds);
-    }
+    public static final GroupSpec EMPTY = new GroupSpec(null, null, null, null, null, null, null, null);
 
     public GroupSpec withClusterRef(@Nullable ClusterRef value) {
         return new GroupSpec(value, heartbeat, maxMembers, service, leaderService, shards, preempt, outlastSeconds);
-    }
-
-    public GroupSpec withHeartbeat(@Nullable Heartbeat value) {
-        return new GroupSpec(clusterRef, value, maxMembers, service, leaderService, shards, preempt, outlastSeconds);
-    }
-
-    public GroupSpec withMaxMembers(@Nullable Integer value) {
-        return new GroupSpec(clusterRef, heartbeat, value, service, leaderService, shards, preempt, outlastSeconds);
-    }
-
-    public GroupSpec withService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, value, leaderService, shards, preempt, outlastSeconds);
-    }
-
-    public GroupSpec withLeaderService(@Nullable String value) {
-        return new GroupSpec(clusterRef, heartbeat, maxMembers, service, value, shards, preempt, outlastSeconds);
     }
 
     /** The heartbeat of this group, with missing values from its cluster. */

@@ -53,7 +53,7 @@ class ResourceTest {
     void aStatusIsReadAsItWasWritten() {
         Conditions.Finding finding =
                 new Conditions.Finding(GroupStatus.READY, Conditions.Status.TRUE, "Synced", "It is.");
-        Group group = Group.of("default", "payments", GroupSpec.EMPTY.withService("payments"));
+        Group group = Group.of("default", "payments", serialization.unmarshal("service: payments", GroupSpec.class));
         group.setStatus(GroupStatus.builder()
                 .observedGeneration(2L)
                 .conditions(Conditions.with(List.of(), finding, 2, Instant.EPOCH))
@@ -73,23 +73,28 @@ class ResourceTest {
 
     @Test
     void toBuilderStartsFromTheExistingValues() {
-        GroupMembershipClusterSpec spec = GroupMembershipClusterSpec.builder()
-                .replicas(5)
-                .heartbeat(new Heartbeat(null, 5))
-                .build();
+        GroupMembershipClusterStatus status =
+                GroupMembershipClusterStatus.builder().replicas(5).leader("a-0").build();
 
-        assertThat(spec.toBuilder().build()).isEqualTo(spec);
-        assertThat(spec.toBuilder().replicas(3).build().heartbeatOrDefault()).isEqualTo(new Heartbeat(5_000L, 5));
+        assertThat(status.toBuilder().build()).isEqualTo(status);
+        assertThat(status.toBuilder().replicas(3).build().leader()).isEqualTo("a-0");
+    }
+
+    @Test
+    void aClustersHeartbeatHasDefaultsForUnsetFields() {
+        GroupMembershipClusterSpec spec =
+                serialization.unmarshal("heartbeat: {misses: 5}", GroupMembershipClusterSpec.class);
+
+        assertThat(spec.heartbeatOrDefault()).isEqualTo(new Heartbeat(5_000L, 5));
     }
 
     @Test
     void aGroupInheritsUnsetFieldsFromItsCluster() {
-        GroupMembershipClusterSpec cluster = GroupMembershipClusterSpec.builder()
-                .heartbeat(new Heartbeat(2_000L, null))
-                .build();
+        GroupMembershipClusterSpec cluster =
+                serialization.unmarshal("heartbeat: {intervalMillis: 2000}", GroupMembershipClusterSpec.class);
+        GroupSpec group = serialization.unmarshal("heartbeat: {misses: 5}", GroupSpec.class);
 
         assertThat(GroupSpec.EMPTY.heartbeatIn(cluster)).isEqualTo(new Heartbeat(2_000L, 3));
-        assertThat(GroupSpec.EMPTY.withHeartbeat(new Heartbeat(null, 5)).heartbeatIn(cluster))
-                .isEqualTo(new Heartbeat(2_000L, 5));
+        assertThat(group.heartbeatIn(cluster)).isEqualTo(new Heartbeat(2_000L, 5));
     }
 }

@@ -6,34 +6,25 @@ import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.cluster.ClusterReconciler;
 import io.groupmembership.operator.cluster.ClusterStatusFactory;
 import io.groupmembership.operator.cluster.ClusterWarning;
-import io.groupmembership.operator.cluster.DeletedClusterSweep;
 import io.groupmembership.operator.cluster.NodeConnections;
 import io.groupmembership.operator.cluster.PodReaderBindings;
 import io.groupmembership.operator.event.EventWriter;
-import io.groupmembership.operator.evidence.AgentlessPodJoiner;
 import io.groupmembership.operator.evidence.EvidenceReporter;
 import io.groupmembership.operator.evidence.ReadinessReporter;
 import io.groupmembership.operator.evidence.UnlabelledPodReporter;
 import io.groupmembership.operator.group.GroupMirror;
-import io.groupmembership.operator.group.OrphanedGroupSweep;
 import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.follow.GroupKey;
-import io.groupmembership.operator.group.traffic.StandbyWarnings;
-import io.groupmembership.operator.injection.placement.PlacementLeases;
 import io.groupmembership.operator.kubernetes.ClusterKey;
-import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.namespace.NamespaceSweep;
 import io.groupmembership.operator.node.AnyNodeClient;
-import io.groupmembership.operator.pod.NonMemberEvents;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.operator.pod.PodInformer;
-import io.groupmembership.operator.pod.WaitingPodEvents;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -42,28 +33,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Mirrors the groups of each cluster and watches for evidence, from when the cluster is formed until it is deleted. */
 @ApplicationScoped
 class GroupMirrors implements ClusterReconciler.ClusterGroups {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupMirrors.class);
-    private static final Duration DELETED_EVERY = Duration.ofSeconds(10);
-    private static final Duration ORPHANS_EVERY = Duration.ofSeconds(30);
-    private static final Duration BUNDLES_EVERY = Duration.ofSeconds(1);
-    private static final Duration LATE_PODS_EVERY = Duration.ofSeconds(1);
-    private static final Duration WAITING_EVERY = Duration.ofSeconds(10);
 
     private final KubernetesClient kubernetes;
-    private final WatchedNamespaces watched;
+
     private final MeterRegistry meters;
     private final EventWriter events;
     private final PodInformer pods;
@@ -74,17 +54,8 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     /** All clusters that were reconciled and not deleted since. */
     private final Map<ClusterKey, GroupMembershipCluster> known = new ConcurrentHashMap<>();
 
-    private final WaitingPodEvents waiting;
-    private final PlacementLeases placements;
     private final PodReaderBindings podReaderBindings;
-    private final AgentlessPodJoiner latePods;
-    private final NonMemberEvents nonMembers;
-    private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("gm-sweep").daemon().factory());
-
-    /** Adding pods waits for nodes, which must not delay the other sweeps. */
-    private final ScheduledExecutorService adder = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("gm-late-pods").daemon().factory());
+    private final PeriodicSweeps sweeps;
 
     GroupMirrors(
             KubernetesClient kubernetes,
@@ -94,25 +65,14 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
             MeterRegistry meters,
             EventWriter events) {
         this.kubernetes = kubernetes;
-        this.watched = settings.watched();
+
         this.meters = meters;
         this.events = events;
         this.pods = pods;
         this.connections = connections;
-        this.cache = new ObjectCache(kubernetes, watched, pods);
-        this.waiting = new WaitingPodEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
-        this.placements = new PlacementLeases(kubernetes, settings.systemNamespace(), InstantSource.system());
+        this.cache = new ObjectCache(kubernetes, settings.watched(), pods);
         this.podReaderBindings = new PodReaderBindings(kubernetes, pods);
-        this.latePods = new AgentlessPodJoiner(
-                kubernetes,
-                watched,
-                cache,
-                placements,
-                key -> Optional.ofNullable(clusters.get(key)).map(one -> new AnyNodeClient(one.http, one.nodes::get)),
-                events,
-                InstantSource.system());
-        this.nonMembers =
-                new NonMemberEvents(events, key -> Optional.ofNullable(known.get(key)), InstantSource.system());
+        this.sweeps = new PeriodicSweeps(kubernetes, settings, events);
     }
 
     /** @param http the client for the nodes; closed when another cluster gets the same name */
@@ -137,22 +97,22 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     void start() {
         pods.start();
         cache.start();
-        OrphanedGroupSweep orphans =
-                new OrphanedGroupSweep(kubernetes, cache, this::allClusters, InstantSource.system());
-        DeletedClusterSweep deleted = new DeletedClusterSweep(kubernetes, watched, this::trackedClusters, this::forget);
-        every(DELETED_EVERY, deleted::sweep);
-        every(ORPHANS_EVERY, orphans::sweep);
-        every(adder, ORPHANS_EVERY, placements::sweep);
-        every(WAITING_EVERY, () -> waiting.sweep(pods.all().flatMap(pod -> pod.waiting().stream())));
-        every(WAITING_EVERY, new StandbyWarnings(cache, events, InstantSource.system())::sweep);
-        every(BUNDLES_EVERY, connections::sweep);
-        every(BUNDLES_EVERY, () -> podReaderBindings.sweep(known::containsKey));
-        every(WAITING_EVERY, () -> nonMembers.sweep(pods.all(), membership()));
-        every(adder, LATE_PODS_EVERY, () -> latePods.sweep(pods.all(), membership()));
+        sweeps.start(this, cache, connections, podReaderBindings);
     }
 
-    /** For one sweep. */
-    private Predicate<PodInfo> membership() {
+    /** Returns a cluster as of its last reconcile. */
+    Optional<GroupMembershipCluster> cluster(ClusterKey key) {
+        return Optional.ofNullable(known.get(key));
+    }
+
+    /** Returns a client for the nodes of a cluster, or empty if the cluster is not formed. */
+    Optional<AnyNodeClient> nodesOf(ClusterKey key) {
+        return Optional.ofNullable(clusters.get(key))
+                .map(workers -> new AnyNodeClient(workers.http, workers.nodes::get));
+    }
+
+    /** Returns a test of whether a pod is a member. It caches each group's members, so use it for one sweep only. */
+    Predicate<PodInfo> newMembershipLookup() {
         Map<GroupOfCluster, Set<UUID>> members = new HashMap<>();
         return pod -> isMember(pod, members);
     }
@@ -179,33 +139,10 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     }
 
     /** The clusters in any of the maps: one that was deleted during a reconcile may remain in only one of them. */
-    private Set<ClusterKey> trackedClusters() {
+    Set<ClusterKey> trackedClusters() {
         return Stream.of(connections.clusters(), clusters.keySet(), known.keySet())
                 .flatMap(Set::stream)
                 .collect(Collectors.toSet());
-    }
-
-    /** Asks the API server, because an operator that has just begun to lead has not reconciled all clusters yet. */
-    private Optional<Set<ClusterKey>> allClusters() {
-        return Optional.of(DeletedClusterSweep.existing(kubernetes, watched));
-    }
-
-    private void every(Duration period, Runnable sweep) {
-        every(sweeper, period, sweep);
-    }
-
-    private static void every(ScheduledExecutorService thread, Duration period, Runnable sweep) {
-        var _ = thread.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        sweep.run();
-                    } catch (RuntimeException e) {
-                        LOG.warn("a sweep failed: {}", e.toString());
-                    }
-                },
-                period.toMillis(),
-                period.toMillis(),
-                TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -243,7 +180,8 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         return new ClusterWorkers(http, nodes, mirror, evidence, readiness, unlabelled, namespaces);
     }
 
-    private void forget(ClusterKey cluster) {
+    /** Stops the workers of a deleted cluster, and drops its state. */
+    void forget(ClusterKey cluster) {
         known.remove(cluster);
         Optional.ofNullable(clusters.remove(cluster)).ifPresent(ClusterWorkers::close);
         connections.forget(cluster);
@@ -269,8 +207,7 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
     }
 
     void stop() {
-        sweeper.shutdownNow();
-        adder.shutdownNow();
+        sweeps.stop();
         clusters.values().forEach(ClusterWorkers::close);
         clusters.clear();
         cache.close();

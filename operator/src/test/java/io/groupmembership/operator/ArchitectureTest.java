@@ -46,6 +46,10 @@ final class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .check(OPERATOR);
+        slices().matching("io.groupmembership.operator.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(OPERATOR);
     }
 
     /** The two writers get only objects that their informers have checked, and require the version of these. */

@@ -23,6 +23,7 @@ import io.groupmembership.operator.cluster.manifests.OutdatedPodDetector;
 import io.groupmembership.operator.cluster.plan.ClusterIdentity;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
 import io.groupmembership.operator.cluster.plan.ClusterObservation;
+import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.NodeObservation;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.OwnershipGuard;
@@ -202,26 +203,36 @@ final class ClusterObserver {
         List<Secret> identities = identities(names);
         ClusterObservation observation = new ClusterObservation(
                 names,
-                cluster.getSpec().replicasOrDefault(),
-                cluster.getSpec().storageOrDefault().whenScaledOrDefault() == Storage.WhenScaled.DELETE,
-                cluster.getSpec().startFrom() == StartFrom.BACKUP,
+                new ClusterObservation.Desired(
+                        cluster.getSpec().replicasOrDefault(),
+                        cluster.getSpec().storageOrDefault().whenScaledOrDefault() == Storage.WhenScaled.DELETE,
+                        cluster.getSpec().startFrom() == StartFrom.BACKUP,
+                        Optional.ofNullable(annotations(cluster).get(ApiGroup.RECOVER_FROM_ANNOTATION))),
                 statefulSet.filter(manifests::isApplied).isPresent(),
                 Conditions.holds(cluster.getStatus().conditions(), GroupMembershipClusterStatus.FORMED),
-                Optional.ofNullable(annotations(cluster).get(ApiGroup.RECOVER_FROM_ANNOTATION)),
                 identity(identities),
                 secret(names, names.heartbeatSecret()).isPresent(),
                 statefulSet.map(set -> set.getSpec().getReplicas()),
                 statefulSet.filter(manifests::pvcTemplateDiffers).isPresent()
                         && cluster.getStatus().clusterId() == null,
                 nodes,
-                ordinals(
-                        names,
-                        pvcs,
-                        pvc -> mayHaveData(pvc) && pvc.getMetadata().getDeletionTimestamp() == null),
-                possiblyInUse(names, nodes, ordinals(names, pvcs, ClusterObserver::mayHaveData)),
-                ordinals(names, pvcs, pvc -> !mayHaveData(pvc)),
-                ordinals(names, pvcs, pvc -> mayHaveData(pvc) && manifests.isTooSmall(pvc) && followsSpec(names, pvc)),
-                ordinals(names, pvcs, pvc -> !OwnershipGuard.isOurs(pvc)));
+                Map.of(
+                        VolumeState.HAS_DATA,
+                        ordinals(
+                                names,
+                                pvcs,
+                                pvc -> mayHaveData(pvc) && pvc.getMetadata().getDeletionTimestamp() == null),
+                        VolumeState.POSSIBLY_IN_USE,
+                        possiblyInUse(names, nodes, ordinals(names, pvcs, ClusterObserver::mayHaveData)),
+                        VolumeState.UNBOUND,
+                        ordinals(names, pvcs, pvc -> !mayHaveData(pvc)),
+                        VolumeState.TOO_SMALL,
+                        ordinals(
+                                names,
+                                pvcs,
+                                pvc -> mayHaveData(pvc) && manifests.isTooSmall(pvc) && followsSpec(names, pvc)),
+                        VolumeState.USER_CREATED,
+                        ordinals(names, pvcs, pvc -> !OwnershipGuard.isOurs(pvc))));
         return new Snapshot(observation, pods, statefulSet, pvcs, identities, http);
     }
 

@@ -241,7 +241,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             NodeManifests manifests, ClusterObserver.Snapshot snapshot) {
         return ClusterWarning.of(
                 "ClaimTooSmall",
-                IntStream.range(0, snapshot.observation().desiredReplicas())
+                IntStream.range(0, snapshot.observation().desired().replicas())
                         .mapToObj(snapshot::pvc)
                         .flatMap(Optional::stream)
                         .filter(pvc -> manifests.isTooSmall(pvc)
@@ -376,7 +376,8 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                         .map(pod -> pod.getSpec().getContainers().getFirst().getImage())
                         .toList(),
                 groups.counts(cluster),
-                snapshot.observation().readyVoters() < snapshot.observation().desiredReplicas()
+                snapshot.observation().readyVoters()
+                                < snapshot.observation().desired().replicas()
                         ? startupDiagnosis.first(snapshot)
                         : Optional.empty(),
                 warnings,

@@ -190,11 +190,11 @@ public final class ClusterStatusFactory {
 
     private static Finding ready(ClusterObservation observed, ClusterStep step, Optional<String> obstacle) {
         int ready = observed.readyVoters();
-        String count = ready + " of " + observed.desiredReplicas() + " nodes are ready";
+        String count = ready + " of " + observed.desired().replicas() + " nodes are ready";
         String suffix = obstacle.map(words -> ". " + words).orElse("");
         return switch (step) {
             case ClusterStep.Done _
-            when ready == observed.desiredReplicas() ->
+            when ready == observed.desired().replicas() ->
                 new Finding(GroupMembershipClusterStatus.READY, Status.TRUE, "AllNodesReady", count);
             case ClusterStep.Done _ ->
                 new Finding(GroupMembershipClusterStatus.READY, Status.FALSE, "NodesUnready", count + suffix);
@@ -209,7 +209,8 @@ public final class ClusterStatusFactory {
 
     private static Finding formed(GroupMembershipClusterStatus before, ClusterObservation observed) {
         boolean formed = Conditions.holds(before.conditions(), GroupMembershipClusterStatus.FORMED)
-                || (observed.leader().isPresent() && observed.configuration().size() >= observed.desiredReplicas());
+                || (observed.leader().isPresent()
+                        && observed.configuration().size() >= observed.desired().replicas());
         return formed
                 ? new Finding(
                         GroupMembershipClusterStatus.FORMED,
@@ -223,8 +224,8 @@ public final class ClusterStatusFactory {
                         GroupMembershipClusterStatus.FORMED,
                         Status.FALSE,
                         "Forming",
-                        observed.configuration().size() + " of " + observed.desiredReplicas()
-                                + " nodes have joined the cluster");
+                        observed.configuration().size() + " of "
+                                + observed.desired().replicas() + " nodes have joined the cluster");
     }
 
     private static Finding scaling(ClusterStep step) {

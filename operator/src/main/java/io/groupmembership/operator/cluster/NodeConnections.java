@@ -106,8 +106,8 @@ public final class NodeConnections {
         Set<String> namespaces = new TreeSet<>(Set.of(key.namespace()));
         pods.all()
                 // nothing can be created in a namespace that is being deleted
-                .filter(pod ->
-                        !pod.terminating() && pod.cluster().filter(key::equals).isPresent())
+                .filter(pod -> !pod.status().terminating()
+                        && pod.cluster().filter(key::equals).isPresent())
                 .map(PodInfo::namespace)
                 .forEach(namespaces::add);
         return namespaces;

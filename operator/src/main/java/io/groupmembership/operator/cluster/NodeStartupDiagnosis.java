@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
 import io.groupmembership.operator.cluster.plan.ClusterObservation;
+import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.NodeObservation;
 import java.util.Comparator;
 import java.util.List;
@@ -73,7 +74,7 @@ final class NodeStartupDiagnosis {
             return Optional.empty();
         }
         return Optional.of(ordinal)
-                .filter(observed.unbound()::contains)
+                .filter(observed.volumes(VolumeState.UNBOUND)::contains)
                 .flatMap(_ -> warning(names, "PersistentVolumeClaim", names.pvc(ordinal)))
                 .or(() -> lostMachine(observed, pod, ordinal))
                 .or(() ->

@@ -44,7 +44,7 @@ public final class PodReaderBindings {
     public void sweep(Predicate<ClusterKey> isKnown) {
         Set<Scope> scopes = pods.all()
                 // nothing can be created in a namespace that is being deleted
-                .filter(pod -> !pod.terminating())
+                .filter(pod -> !pod.status().terminating())
                 .flatMap(pod -> scope(pod).stream())
                 .filter(scope -> isKnown.test(scope.cluster())
                         && !scope.cluster().namespace().equals(scope.namespace()))

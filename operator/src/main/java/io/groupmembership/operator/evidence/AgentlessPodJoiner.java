@@ -88,7 +88,8 @@ public final class AgentlessPodJoiner {
         if (!cache.hasSynced()) {
             return;
         }
-        List<PodInfo> outside = pods.filter(pod -> !pod.injected() && !pod.terminating() && !pod.hasEnded())
+        List<PodInfo> outside = pods.filter(
+                        pod -> !pod.injected() && !pod.status().terminating() && !pod.hasEnded())
                 .filter(isMember.negate())
                 .toList();
         attempts.keySet().retainAll(outside.stream().map(PodInfo::uid).collect(Collectors.toSet()));
@@ -158,17 +159,17 @@ public final class AgentlessPodJoiner {
             if (node.isEmpty()) {
                 return Optional.of("GroupMembershipCluster " + cluster + " is not ready");
             }
-            if (pod.run().isEmpty() || pod.ips().isEmpty()) {
+            if (pod.run().isEmpty() || pod.location().ips().isEmpty()) {
                 return Optional.of("its application is not running");
             }
             Map<String, String> metadata = new HashMap<>(method.metadata());
             metadata.put(PodRun.POD_UID, pod.uid().toString());
-            metadata.put("kubernetes.io/node", pod.nodeName());
+            metadata.put("kubernetes.io/node", pod.location().nodeName());
             return new EvidenceClient(node.get())
                     .addPod(
                             new GroupKey(pod.namespace(), pod.group()),
                             pod.name(),
-                            new HostPort(pod.ips().getFirst(), method.port()),
+                            new HostPort(pod.location().ips().getFirst(), method.port()),
                             metadata);
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));

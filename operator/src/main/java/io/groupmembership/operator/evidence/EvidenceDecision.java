@@ -6,7 +6,6 @@ import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -65,11 +64,11 @@ final class EvidenceDecision {
 
     /** The end of a member whose pod was deleted; empty until all containers have ended. */
     static Optional<Termination> deleted(PodInfo pod, MirroredMember member) {
-        boolean over = pod.terminating()
+        boolean over = pod.status().terminating()
                 && member.podUid().equals(Optional.of(pod.uid()))
-                && !pod.containers().isEmpty()
-                && pod.containers().stream()
-                        .allMatch(one -> one.state() instanceof ContainerState.Terminated end
+                && !pod.containers().all().isEmpty()
+                && pod.containers().all().stream()
+                        .allMatch(container -> container.state() instanceof ContainerState.Terminated end
                                 && !end.reason().equals(UNKNOWN));
         return over
                 ? Optional.of(new Termination(
@@ -82,14 +81,15 @@ final class EvidenceDecision {
      * applications that are just starting.
      */
     static Optional<Termination> neverRan(PodInfo pod, MirroredMember member) {
-        if (pod.terminating() || !member.podUid().equals(Optional.of(pod.uid())) || runsSomething(pod)) {
+        if (pod.status().terminating() || !member.podUid().equals(Optional.of(pod.uid())) || runsSomething(pod)) {
             return Optional.empty();
         }
-        return memberContainers(pod).stream()
-                .flatMap(one -> one.state() instanceof ContainerState.Waiting(String reason)
+        return pod.containers()
+                .ofMember()
+                .flatMap(container -> container.state() instanceof ContainerState.Waiting(String reason)
                                 && !reason.isEmpty()
                                 && !STARTING.contains(reason)
-                        ? Stream.of(one.name() + " does not run: " + reason)
+                        ? Stream.of(container.name() + " does not run: " + reason)
                         : Stream.of())
                 .findFirst()
                 .map(reason ->
@@ -103,12 +103,13 @@ final class EvidenceDecision {
     /** The end of the run that the member belongs to; empty if its metadata has no run. */
     static Optional<Termination> endedRun(PodInfo pod, MirroredMember member) {
         if (member.run() == 0
-                || pod.terminating()
+                || pod.status().terminating()
                 || !member.podUid().equals(Optional.of(pod.uid()))
                 || pod.run().map(MirroredMember::fingerprint).equals(Optional.of(member.run()))) {
             return Optional.empty();
         }
-        Optional<ContainerState.Terminated> end = memberContainers(pod).stream()
+        Optional<ContainerState.Terminated> end = pod.containers()
+                .ofMember()
                 .flatMap(EvidenceDecision::terminations)
                 .findFirst();
         return Optional.of(new Termination(
@@ -125,7 +126,7 @@ final class EvidenceDecision {
     }
 
     private static boolean runsSomething(PodInfo pod) {
-        return memberContainers(pod).stream().anyMatch(one -> one.state() instanceof ContainerState.Running);
+        return pod.containers().ofMember().anyMatch(container -> container.state() instanceof ContainerState.Running);
     }
 
     /**
@@ -160,7 +161,7 @@ final class EvidenceDecision {
 
     private static Optional<Map<String, String>> running(PodInfo pod) {
         Map<String, String> ids = new HashMap<>();
-        for (ContainerInfo container : memberContainers(pod)) {
+        for (ContainerInfo container : pod.containers().ofMember().toList()) {
             if (!(container.state() instanceof ContainerState.Running)
                     || container.containerId().isEmpty()) {
                 return Optional.empty();
@@ -172,13 +173,14 @@ final class EvidenceDecision {
 
     /** Empty unless every container of the witness is known to have ended. */
     static Optional<Termination> ended(ObservedRun observedRun, PodInfo pod) {
-        if (pod.terminating() || !observedRun.settled()) {
+        if (pod.status().terminating() || !observedRun.settled()) {
             return Optional.empty();
         }
         boolean failed = false;
         String detail = "";
         for (Map.Entry<String, String> container : observedRun.containerIds().entrySet()) {
-            Optional<ContainerState.Terminated> end = memberContainers(pod).stream()
+            Optional<ContainerState.Terminated> end = pod.containers()
+                    .ofMember()
                     .filter(now -> now.name().equals(container.getKey()))
                     .flatMap(EvidenceDecision::terminations)
                     .filter(past -> past.containerId().equals(container.getValue())
@@ -203,13 +205,6 @@ final class EvidenceDecision {
                 ? Stream.of(terminated)
                 : Stream.empty();
         return Stream.concat(now, container.lastEnd().stream());
-    }
-
-    private static List<ContainerInfo> memberContainers(PodInfo pod) {
-        return pod.containers().stream()
-                .filter(container ->
-                        !container.sidecar() && pod.memberContainers().contains(container.name()))
-                .toList();
     }
 
     /**

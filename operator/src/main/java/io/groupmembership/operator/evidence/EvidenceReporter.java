@@ -44,9 +44,9 @@ public final class EvidenceReporter implements AutoCloseable {
      */
     private final Map<UUID, PodInfo> deleted = new ConcurrentHashMap<>();
 
-    private final SlimInformer.Listener<PodInfo> deletions =
-            (before, after) -> before.filter(pod -> after.isEmpty() && pod.terminating())
-                    .ifPresent(pod -> this.deleted.put(pod.uid(), pod));
+    private final SlimInformer.Listener<PodInfo> deletions = (before, after) -> before.filter(
+                    pod -> after.isEmpty() && pod.status().terminating())
+            .ifPresent(pod -> this.deleted.put(pod.uid(), pod));
 
     // used only on the thread of the checks
     private final Map<UUID, ObservedRun> observedRuns = new HashMap<>();
@@ -100,7 +100,7 @@ public final class EvidenceReporter implements AutoCloseable {
 
     /** The end of the observed incarnation, if this observation proves it. */
     private Optional<EvidenceDecision.Termination> observe(PodInfo pod, Optional<MirroredMember> member) {
-        if (pod.terminating()) {
+        if (pod.status().terminating()) {
             return member.filter(one -> one.incarnation() > reportedIncarnations.getOrDefault(pod.uid(), 0L))
                     .flatMap(one -> EvidenceDecision.deleted(pod, one));
         }

@@ -68,7 +68,10 @@ public final class ReadinessReporter implements AutoCloseable {
                 "gm-readiness-" + mirror.cluster(),
                 pods,
                 mirror,
-                pod -> pod.leadsWhenReady() || pod.drained() || pod.terminating() || !drains.containsKey(pod.uid()),
+                pod -> pod.leadsWhenReady()
+                        || pod.status().drained()
+                        || pod.status().terminating()
+                        || !drains.containsKey(pod.uid()),
                 this::check);
     }
 
@@ -89,7 +92,7 @@ public final class ReadinessReporter implements AutoCloseable {
                 GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
                 MirroredMember member =
                         members.computeIfAbsent(group, mirror::podMembers).get(uid);
-                if (member != null && !pod.get().terminating()) {
+                if (member != null && !pod.get().status().terminating()) {
                     report(group, member, pod.get());
                 } else if (member != null && needsReportOfEnd(group, member, pod.get())) {
                     reportEnd(group, member, pod.get());
@@ -117,7 +120,7 @@ public final class ReadinessReporter implements AutoCloseable {
 
     /** A release that has never worked does not hold up its own rollback. */
     private static boolean mayKeepLead(MirroredMember member, PodInfo pod) {
-        return !pod.drained()
+        return !pod.status().drained()
                 && (member.isReady()
                         || pod.lead()
                                 .trial()
@@ -150,25 +153,25 @@ public final class ReadinessReporter implements AutoCloseable {
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
         boolean checked = pod.lead().checked();
         boolean ours = drains.computeIfAbsent(pod.uid(), _ -> wasDrainedByAnnotation(member, pod))
-                || (pod.drained() && !member.isDrained());
+                || (pod.status().drained() && !member.isDrained());
         Map<String, Boolean> fields = new TreeMap<>();
         if (!checked && member.isReady() != pod.readyToLead()) {
             fields.put("ready", pod.readyToLead());
         }
-        if (pod.drained() ? !member.isDrained() : ours) {
-            fields.put("drained", pod.drained());
+        if (pod.status().drained() ? !member.isDrained() : ours) {
+            fields.put("drained", pod.status().drained());
         }
         // also if the request gets no answer
         drains.put(pod.uid(), ours);
         if (!fields.isEmpty()) {
             updateMember(group, member, fields);
         }
-        drains.put(pod.uid(), ours && pod.drained());
+        drains.put(pod.uid(), ours && pod.status().drained());
     }
 
     /** Whether an earlier operator did it. Only the annotation makes a pod without a check or {@code lead: ready} not ready. */
     private static boolean wasDrainedByAnnotation(MirroredMember member, PodInfo pod) {
-        return pod.drained()
+        return pod.status().drained()
                 || (member.isDrained()
                         && !member.isReady()
                         && !pod.leadsWhenReady()

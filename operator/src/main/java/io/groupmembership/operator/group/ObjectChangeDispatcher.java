@@ -2,6 +2,7 @@ package io.groupmembership.operator.group;
 
 import io.groupmembership.operator.group.cache.GroupObject;
 import io.groupmembership.operator.group.cache.NamespaceInfo;
+import io.groupmembership.operator.group.cache.NetworkPolicyInfo;
 import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.follow.ClusterFollower;
 import io.groupmembership.operator.group.follow.GroupKey;
@@ -12,7 +13,6 @@ import io.groupmembership.operator.group.slice.ServiceInfo;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.group.slice.SliceInfo;
 import io.groupmembership.operator.group.status.GroupStatusTask;
-import io.groupmembership.operator.group.status.NetworkPolicyDiagnosis;
 import io.groupmembership.operator.group.sync.PolicySyncTask;
 import io.groupmembership.operator.group.traffic.EndpointSliceTask;
 import io.groupmembership.operator.group.traffic.LeaderLabelTask;
@@ -49,8 +49,7 @@ final class ObjectChangeDispatcher implements AutoCloseable {
     private final SlimInformer.Listener<SliceInfo> sliceListener = this::onSliceChanged;
     private final SlimInformer.Listener<NamespaceInfo> namespaceListener = this::onNamespaceChanged;
     private final SlimInformer.Listener<PodInfo> podListener = this::onPodChanged;
-    private final SlimInformer.Listener<NetworkPolicyDiagnosis.NetworkPolicyInfo> networkListener =
-            this::onNetworkPolicyChanged;
+    private final SlimInformer.Listener<NetworkPolicyInfo> networkListener = this::onNetworkPolicyChanged;
     private final ObjectCache.ConflictListener conflictListener = this::onConflictChanged;
 
     ObjectChangeDispatcher(
@@ -184,9 +183,7 @@ final class ObjectChangeDispatcher implements AutoCloseable {
                 .forEach(slices::markChanged);
     }
 
-    private void onNetworkPolicyChanged(
-            Optional<NetworkPolicyDiagnosis.NetworkPolicyInfo> before,
-            Optional<NetworkPolicyDiagnosis.NetworkPolicyInfo> after) {
+    private void onNetworkPolicyChanged(Optional<NetworkPolicyInfo> before, Optional<NetworkPolicyInfo> after) {
         String namespace = before.or(() -> after).orElseThrow().namespace();
         cache.groups()
                 .all()

@@ -2,6 +2,7 @@ package io.groupmembership.operator.pod;
 
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.event.EventWriter;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import java.time.Duration;
@@ -62,21 +63,21 @@ public final class NonMemberEvents {
     /** Whether its sidecar runs, and so would join if it could. */
     private static boolean hasAgent(PodInfo pod) {
         return pod.injected()
-                && pod.waiting().isEmpty()
+                && pod.status().waiting().isEmpty()
                 && pod.shouldBeMember()
-                && pod.containers().stream()
-                        .anyMatch(one -> one.sidecar()
-                                && one.name().equals(WaitingPodMessage.SIDECAR)
-                                && one.state() instanceof ContainerState.Running);
+                && pod.containers().all().stream()
+                        .anyMatch(container -> container.sidecar()
+                                && container.name().equals(MemberPod.SIDECAR_NAME)
+                                && container.state() instanceof ContainerState.Running);
     }
 
     private String explain(PodInfo pod) {
-        return pod.containers().stream()
-                .filter(one -> pod.memberContainers().contains(one.name()) && !one.sidecar())
-                .flatMap(one -> switch (one.state()) {
+        return pod.containers()
+                .ofMember()
+                .flatMap(container -> switch (container.state()) {
                     case ContainerState.Running _ -> Stream.of();
-                    case ContainerState.Waiting(String reason) -> Stream.of(stopped(one, reason));
-                    case ContainerState.Terminated ended -> Stream.of(stopped(one, ended.reason()));
+                    case ContainerState.Waiting(String reason) -> Stream.of(stopped(container, reason));
+                    case ContainerState.Terminated ended -> Stream.of(stopped(container, ended.reason()));
                 })
                 .findFirst()
                 .orElseGet(() -> WaitingPodMessage.explainNotJoined(

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.pod;
 
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public record NonMemberReason(String reason, String message) {
                 .orElseGet(() -> new NonMemberReason(
                         "NotJoined",
                         "it runs, but has not joined. If that lasts, see "
-                                + (pod.injected() ? logs(pod, WaitingPodMessage.SIDECAR) : describe(pod))));
+                                + (pod.injected() ? logs(pod, MemberPod.SIDECAR_NAME) : describe(pod))));
     }
 
     private static Optional<NonMemberReason> misconfigured(PodInfo pod, ClusterKey cluster) {
@@ -63,19 +64,18 @@ public record NonMemberReason(String reason, String message) {
 
     /** The sidecar comes first, because the other containers wait for it. */
     private static Optional<NonMemberReason> notRunning(PodInfo pod) {
-        if (pod.nodeName().isEmpty()) {
+        if (pod.location().nodeName().isEmpty()) {
             return Optional.of(new NonMemberReason("NotScheduled", "no machine has taken it: see " + describe(pod)));
         }
-        Optional<NonMemberReason> ofInit = pod.failedInit().flatMap(init -> notRunning(pod, init));
+        Optional<NonMemberReason> ofInit = pod.containers().failedInit().flatMap(init -> notRunning(pod, init));
         if (ofInit.isPresent()) {
             return ofInit;
         }
         return Stream.concat(
-                        pod.containers().stream()
-                                .filter(one -> one.sidecar() && one.name().equals(WaitingPodMessage.SIDECAR)),
-                        pod.containers().stream()
-                                .filter(one ->
-                                        !one.sidecar() && pod.memberContainers().contains(one.name())))
+                        pod.containers().all().stream()
+                                .filter(container ->
+                                        container.sidecar() && container.name().equals(MemberPod.SIDECAR_NAME)),
+                        pod.containers().ofMember())
                 .flatMap(container -> notRunning(pod, container).stream())
                 .findFirst();
     }
@@ -109,7 +109,8 @@ public record NonMemberReason(String reason, String message) {
     private static NonMemberReason silent(PodInfo pod) {
         return new NonMemberReason(
                 "Silent",
-                "it was removed because it did not answer heartbeats. Check that machine " + pod.nodeName()
+                "it was removed because it did not answer heartbeats. Check that machine "
+                        + pod.location().nodeName()
                         + " is up, and that no NetworkPolicy or firewall keeps the nodes from its port "
                         + (pod.joinMethod() instanceof JoinMethod.Operator added ? added.port() : pod.heartbeatPort()));
     }

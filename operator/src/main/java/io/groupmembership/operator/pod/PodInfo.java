@@ -14,27 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * A labelled pod, with the properties that the operator needs. Missing texts are empty.
+ * The properties of a labelled pod that the operator needs. Missing strings are empty.
  *
- * @param group the group in the label
- * @param ips one for each address family
- * @param phase Pending, Running, Succeeded, Failed or Unknown
- * @param ready whether it could serve: its Ready condition, without what its sidecar reports to the nodes or waits for
- * @param terminating whether it is being deleted
- * @param zone of its machine
- * @param cluster the cluster in its annotation
- * @param joinMethod how it becomes a member
- * @param memberContainers the names of the containers that make up the member
- * @param containers those of {@code spec.containers}, in order, and the sidecars
- * @param failedInit an init container that has failed, and has not succeeded since
+ * @param group the group that its label names
+ * @param cluster the cluster that its annotation names
  * @param leadsWhenReady whether it may lead its group only while it is ready
- * @param drained whether it should get no more work
- * @param lead what depends on whether it leads
- * @param waiting what it waits for, if its sidecar has not joined yet
- * @param createdAt by the clock of the API server
- * @param restoredAt when it was restored from a backup, if it was
  */
 public record PodInfo(
         String namespace,
@@ -42,27 +29,58 @@ public record PodInfo(
         UUID uid,
         String resourceVersion,
         String group,
-        List<String> ips,
-        String phase,
-        boolean ready,
-        boolean terminating,
-        String nodeName,
-        String zone,
-        String hostname,
-        String subdomain,
+        Map<String, String> labels,
         Optional<ClusterKey> cluster,
         JoinMethod joinMethod,
-        List<String> memberContainers,
-        List<ContainerInfo> containers,
-        Optional<ContainerInfo> failedInit,
+        Location location,
+        Status status,
+        Containers containers,
         boolean leadsWhenReady,
-        boolean drained,
-        LeadInfo lead,
-        Optional<WaitingPod> waiting,
-        Instant createdAt,
-        Optional<Instant> restoredAt,
-        Map<String, String> labels)
+        LeadInfo lead)
         implements SlimInformer.Info {
+    /**
+     * Where a pod runs, and how it is addressed.
+     *
+     * @param ips one address for each address family
+     * @param zone the zone of its machine
+     */
+    public record Location(List<String> ips, String nodeName, String zone, String hostname, String subdomain) {}
+
+    /**
+     * Where a pod is in its lifecycle.
+     *
+     * @param phase Pending, Running, Succeeded, Failed or Unknown
+     * @param ready whether it could serve: its Ready condition, ignoring what its sidecar reports to the nodes itself
+     *     or still waits for
+     * @param terminating whether it is being deleted
+     * @param drained whether it should get no more work
+     * @param waiting what it waits for, if its sidecar has not joined yet
+     * @param createdAt when it was created, by the clock of the API server
+     * @param restoredAt when it was restored from a backup, if it was
+     */
+    public record Status(
+            String phase,
+            boolean ready,
+            boolean terminating,
+            boolean drained,
+            Optional<WaitingPod> waiting,
+            Instant createdAt,
+            Optional<Instant> restoredAt) {}
+
+    /**
+     * The containers of a pod.
+     *
+     * @param memberNames the names of the containers that make up the member
+     * @param all those of {@code spec.containers}, in order, followed by the native sidecars
+     * @param failedInit an init container that has failed, and has not succeeded since
+     */
+    public record Containers(List<String> memberNames, List<ContainerInfo> all, Optional<ContainerInfo> failedInit) {
+        /** Returns the application containers that make up the member. */
+        public Stream<ContainerInfo> ofMember() {
+            return all.stream().filter(container -> !container.sidecar() && memberNames.contains(container.name()));
+        }
+    }
+
     /**
      * @param runsWhileLeader whether its command runs only while it leads
      * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
@@ -114,24 +132,24 @@ public record PodInfo(
 
     /** Whether none of its containers will run again. */
     public boolean hasEnded() {
-        return phase.equals("Succeeded") || phase.equals("Failed");
+        return status.phase.equals("Succeeded") || status.phase.equals("Failed");
     }
 
     /** Whether it should be a member. */
     public boolean shouldBeMember() {
-        return !terminating && !hasEnded();
+        return !status.terminating && !hasEnded();
     }
 
     /** Whether it may lead its group now, and should get work. */
     public boolean readyToLead() {
-        return !drained && (ready || !leadsWhenReady);
+        return !status.drained && (status.ready || !leadsWhenReady);
     }
 
     /** The run of its application, as {@link PodRun} writes it; empty unless all member containers run. */
     public Optional<String> run() {
         Map<String, String> ids = new LinkedHashMap<>();
-        for (String name : memberContainers) {
-            Optional<ContainerInfo> running = containers.stream()
+        for (String name : containers.memberNames) {
+            Optional<ContainerInfo> running = containers.all.stream()
                     .filter(container -> !container.sidecar()
                             && container.name().equals(name)
                             && container.state() instanceof ContainerState.Running
@@ -147,7 +165,7 @@ public record PodInfo(
 
     /** The port number with this name and protocol, from the first container that has one. */
     public Optional<Integer> port(String portName, String protocol) {
-        for (ContainerInfo container : containers) {
+        for (ContainerInfo container : containers.all) {
             for (ContainerInfo.PortInfo port : container.ports()) {
                 if (port.name().equals(portName) && port.protocol().equals(protocol)) {
                     return Optional.of(port.port());

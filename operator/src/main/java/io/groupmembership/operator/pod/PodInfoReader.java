@@ -47,28 +47,32 @@ final class PodInfoReader {
                 UUID.fromString(text(metadata.getUid())),
                 text(metadata.getResourceVersion()),
                 MemberPod.group(pod).orElse("").intern(),
-                ips(status),
-                text(status.getPhase()).intern(),
-                isReady(status) || isReadyButForTheSidecar(pod, status),
-                metadata.getDeletionTimestamp() != null,
-                text(spec.getNodeName()).intern(),
-                (zone.isEmpty() ? zones.apply(text(spec.getNodeName())) : zone).intern(),
-                text(spec.getHostname()),
-                text(spec.getSubdomain()).intern(),
+                labels(metadata),
                 MemberPod.cluster(pod, text(metadata.getNamespace())),
                 JoinMethod.of(pod),
-                List.copyOf(MemberPod.memberContainers(pod)),
-                containers(spec, status),
-                failedInit(spec, status),
+                new PodInfo.Location(
+                        ips(status),
+                        text(spec.getNodeName()).intern(),
+                        (zone.isEmpty() ? zones.apply(text(spec.getNodeName())) : zone).intern(),
+                        text(spec.getHostname()),
+                        text(spec.getSubdomain()).intern()),
+                new PodInfo.Status(
+                        text(status.getPhase()).intern(),
+                        isReady(status) || isReadyButForTheSidecar(pod, status),
+                        metadata.getDeletionTimestamp() != null,
+                        "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION))
+                                || lead.drainedForTrial(),
+                        WaitingPod.of(pod),
+                        metadata.getCreationTimestamp() == null
+                                ? Instant.EPOCH
+                                : Instant.parse(metadata.getCreationTimestamp()),
+                        MemberPod.restoredAt(pod)),
+                new PodInfo.Containers(
+                        List.copyOf(MemberPod.memberContainers(pod)),
+                        containers(spec, status),
+                        failedInit(spec, status)),
                 PodRun.LEAD_READY.equals(entry(metadata.getAnnotations(), PodRun.LEAD_ANNOTATION)),
-                "true".equals(entry(metadata.getAnnotations(), MemberPod.DRAIN_ANNOTATION)) || lead.drainedForTrial(),
-                lead,
-                WaitingPod.of(pod),
-                metadata.getCreationTimestamp() == null
-                        ? Instant.EPOCH
-                        : Instant.parse(metadata.getCreationTimestamp()),
-                MemberPod.restoredAt(pod),
-                labels(metadata));
+                lead);
     }
 
     private static boolean isReady(PodStatus status) {

@@ -20,9 +20,6 @@ public record WaitingPodMessage(String reason, String message) {
     /** The usual time that a sidecar needs to start and join; before that, there is nothing to report. */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
-    /** The sidecar's container. */
-    public static final String SIDECAR = MemberPod.SIDECAR_NAME;
-
     private static final int MAX_MESSAGE_LENGTH = 1_000;
 
     public WaitingPodMessage {
@@ -60,7 +57,7 @@ public record WaitingPodMessage(String reason, String message) {
     }
 
     private static String logCommand(String namespace, String pod) {
-        return "kubectl logs -n " + namespace + " " + pod + " -c " + SIDECAR;
+        return "kubectl logs -n " + namespace + " " + pod + " -c " + MemberPod.SIDECAR_NAME;
     }
 
     private static String explain(

@@ -170,26 +170,14 @@ class DeletedClusterSweepTest {
                 UUID.randomUUID(),
                 "1",
                 "payments",
-                List.of(),
-                "Running",
-                true,
-                false,
-                "",
-                "",
-                "",
-                "",
+                Map.of(),
                 ClusterKey.parse(cluster, namespace),
                 new JoinMethod.Sidecar("payments", true, true),
-                List.of("app"),
-                List.of(),
-                Optional.empty(),
+                new PodInfo.Location(List.of(), "", "", "", ""),
+                new PodInfo.Status("Running", true, false, false, Optional.empty(), Instant.EPOCH, Optional.empty()),
+                new PodInfo.Containers(List.of("app"), List.of(), Optional.empty()),
                 false,
-                false,
-                PodInfo.LeadInfo.NONE,
-                Optional.empty(),
-                Instant.EPOCH,
-                Optional.empty(),
-                Map.of());
+                PodInfo.LeadInfo.NONE);
     }
 
     /** Where one of the cluster's members is. */

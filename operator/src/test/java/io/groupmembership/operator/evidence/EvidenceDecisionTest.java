@@ -49,26 +49,15 @@ class EvidenceDecisionTest {
                 UID,
                 "1",
                 "payments",
-                List.of("10.0.0.1"),
-                "Running",
-                true,
-                terminating,
-                "worker",
-                "",
-                "",
-                "",
+                Map.of(),
                 Optional.empty(),
                 new JoinMethod.Sidecar("payments", true, true),
-                List.of("app", "helper"),
-                List.of(containers),
-                Optional.empty(),
+                new PodInfo.Location(List.of("10.0.0.1"), "worker", "", "", ""),
+                new PodInfo.Status(
+                        "Running", true, terminating, false, Optional.empty(), Instant.EPOCH, Optional.empty()),
+                new PodInfo.Containers(List.of("app", "helper"), List.of(containers), Optional.empty()),
                 false,
-                false,
-                PodInfo.LeadInfo.NONE,
-                Optional.empty(),
-                Instant.EPOCH,
-                Optional.empty(),
-                Map.of());
+                PodInfo.LeadInfo.NONE);
     }
 
     private static PodInfo pod(ContainerInfo... containers) {

@@ -16,6 +16,7 @@ import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.operator.GroupSpecs;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.evidence.ReadinessReporter;
 import io.groupmembership.operator.group.cache.ObjectCache;
@@ -83,7 +84,7 @@ final class GroupMirrorTest {
                     .create();
         }
         kubernetes
-                .resource(Group.of("shop", "orders", SPEC.withService("all").withLeaderService("first")))
+                .resource(Group.of("shop", "orders", GroupSpecs.withServices(SPEC, "all", "first")))
                 .create();
         mirror = new GroupMirror(
                 GroupMembershipCluster.of("shop", "gm", GroupMembershipClusterSpec.EMPTY),
@@ -477,7 +478,7 @@ final class GroupMirrorTest {
         joins("b");
         awaitEndpoints("first", "a");
 
-        change(SPEC.withService("first").withLeaderService("other"));
+        change(GroupSpecs.withServices(SPEC, "first", "other"));
         awaitEndpoints("first", "a", "b");
         awaitEndpoints("other", "a");
         awaitEndpoints("all");

@@ -10,6 +10,7 @@ import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
+import io.groupmembership.operator.GroupSpecs;
 import io.groupmembership.operator.group.cache.GroupObject;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.time.Instant;
@@ -53,7 +54,7 @@ final class OrphanedGroupDecisionTest {
     @Test
     void aHandWrittenOrphanGetsClusterNotFoundOnce() {
         for (Group group : new Group[] {
-            group(true, 2, OF_GONE.withService("orders").withLeaderService("leader")), group(false, 1, OF_GONE)
+            group(true, 2, GroupSpecs.withServices(OF_GONE, "orders", "leader")), group(false, 1, OF_GONE)
         }) {
             OrphanedGroupDecision decision = decide(group, Set.of(new ClusterKey("platform", "other")));
 

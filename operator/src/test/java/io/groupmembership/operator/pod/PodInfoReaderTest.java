@@ -73,13 +73,13 @@ final class PodInfoReaderTest {
         assertThat(pod.group()).isEqualTo("orders");
         assertThat(pod.cluster()).contains(new ClusterKey("platform", "gm"));
         assertThat(pod.injected()).isTrue();
-        assertThat(pod.memberContainers()).containsExactly("app");
+        assertThat(pod.containers().memberNames()).containsExactly("app");
         assertThat(pod.run()).contains("app=app-2");
-        assertThat(pod.ips()).containsExactly("10.0.0.7", "fd00::7");
-        assertThat(pod.ready()).isTrue();
-        assertThat(pod.terminating()).isFalse();
-        assertThat(pod.zone()).isEqualTo("eu-1");
-        assertThat(pod.hostname() + "." + pod.subdomain()).isEqualTo("orders-0.orders");
+        assertThat(pod.location().ips()).containsExactly("10.0.0.7", "fd00::7");
+        assertThat(pod.status().ready()).isTrue();
+        assertThat(pod.status().terminating()).isFalse();
+        assertThat(pod.location().zone()).isEqualTo("eu-1");
+        assertThat(pod.location().hostname() + "." + pod.location().subdomain()).isEqualTo("orders-0.orders");
         assertThat(pod.port("http", "TCP")).contains(8080);
         assertThat(pod.port("http", "UDP")).isEmpty();
         assertThat(pod.port("gm", "UDP")).contains(7118);
@@ -87,7 +87,7 @@ final class PodInfoReaderTest {
 
     @Test
     void containersAreThoseThatRunAsLongAsThePodWithWhatTheKubeletSaid() {
-        assertThat(read(POD).containers())
+        assertThat(read(POD).containers().all())
                 .containsExactly(
                         new ContainerInfo(
                                 "app",
@@ -131,12 +131,12 @@ final class PodInfoReaderTest {
                 spec: {containers: [{name: app}]}
                 """);
 
-        assertThat(pod.ips()).isEmpty();
-        assertThat(pod.ready()).isFalse();
+        assertThat(pod.location().ips()).isEmpty();
+        assertThat(pod.status().ready()).isFalse();
         assertThat(pod.injected()).isFalse();
         assertThat(pod.hasEnded()).isFalse();
-        assertThat(pod.memberContainers()).containsExactly("app");
-        assertThat(pod.containers())
+        assertThat(pod.containers().memberNames()).containsExactly("app");
+        assertThat(pod.containers().all())
                 .singleElement()
                 .satisfies(container -> assertThat(container.state()).isEqualTo(new ContainerState.Waiting("")));
     }
@@ -145,7 +145,7 @@ final class PodInfoReaderTest {
     void aPodWithoutTheLabelOfAZoneIsInThatOfItsMachine() {
         PodInfo pod = read(POD.replace("topology.kubernetes.io/zone", "x"));
 
-        assertThat(pod.zone()).isEqualTo("zone of worker-1");
+        assertThat(pod.location().zone()).isEqualTo("zone of worker-1");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.groupmembership.operator.cluster.plan.ClusterObservation;
+import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +43,8 @@ public final class NodeTopologySpread {
     /** Whether a pod may share a machine now, in order to run where its volume is. */
     public static boolean isRelaxed(Optional<StatefulSet> statefulSet, ClusterObservation observed) {
         boolean refused = observed.nodes().stream()
-                .anyMatch(node -> node.isUnschedulable() && observed.pvcs().contains(node.ordinal()));
+                .anyMatch(node -> node.isUnschedulable()
+                        && observed.volumes(VolumeState.HAS_DATA).contains(node.ordinal()));
         boolean allPlaced = observed.nodes().size()
                         >= observed.statefulSetReplicas().orElse(0)
                 && observed.nodes().stream().allMatch(node -> node.machine().isPresent());

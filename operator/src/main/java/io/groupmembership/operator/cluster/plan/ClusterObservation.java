@@ -3,6 +3,8 @@ package io.groupmembership.operator.cluster.plan;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,73 +13,77 @@ import java.util.stream.Collectors;
 /**
  * What the operator knows about a cluster before it takes a step.
  *
- * @param desiredReplicas how many nodes the spec asks for
- * @param deletesVolumes whether to delete the volumes of nodes that are removed by scaling down
- * @param startsFromBackup whether a cluster that was never formed waits for a backup
  * @param specApplied whether the objects of the cluster were made from the present spec
  * @param wasFormed whether the status says that the nodes have formed a cluster
- * @param recoverFrom the node that the user has chosen to recover from after losing a majority
  * @param identity empty if the cluster was never formed
  * @param hasHeartbeatSecret whether the Secret that protects heartbeats exists
  * @param statefulSetReplicas empty if there is no StatefulSet
  * @param pvcTemplateDiffers whether the StatefulSet creates volumes of another size or class than the spec requests; false
  *     once the status says that the cluster was formed
  * @param nodes the nodes with existing pods, by ordinal
- * @param pvcs the ordinals of existing volumes, whether or not a pod uses them; excludes those that never had data
- * @param perhapsUsed these ordinals, and those of deleted volumes that a pod may still use
- * @param unbound the ordinals of claims that never had a volume, and are not waiting for one with data
- * @param small the ordinals of volumes whose claims request less than the spec
- * @param handMade the ordinals of claims that are not the operator's, and so are never deleted
+ * @param volumes for each state, the ordinals of the nodes whose volumes are in it
  */
 public record ClusterObservation(
         ClusterNames names,
-        int desiredReplicas,
-        boolean deletesVolumes,
-        boolean startsFromBackup,
+        Desired desired,
         boolean specApplied,
         boolean wasFormed,
-        Optional<String> recoverFrom,
         Optional<ClusterIdentity> identity,
         boolean hasHeartbeatSecret,
         Optional<Integer> statefulSetReplicas,
         boolean pvcTemplateDiffers,
         List<NodeObservation> nodes,
-        Set<Integer> pvcs,
-        Set<Integer> perhapsUsed,
-        Set<Integer> unbound,
-        Set<Integer> small,
-        Set<Integer> handMade) {
+        Map<VolumeState, Set<Integer>> volumes) {
+    /**
+     * What the user requests in the cluster's spec and annotations.
+     *
+     * @param deletesVolumes whether to delete the volumes of nodes that are removed by scaling down
+     * @param startsFromBackup whether a cluster that was never formed waits for a backup
+     * @param recoverFrom the node that the user has chosen to recover from after losing a majority
+     */
+    public record Desired(
+            int replicas, boolean deletesVolumes, boolean startsFromBackup, Optional<String> recoverFrom) {}
+
+    /** What can be true of a node's PVC. Several states can apply at once. */
+    public enum VolumeState {
+        /** The PVC is not being deleted and may hold data, whether or not a pod uses it. */
+        HAS_DATA,
+        /** The PVC may hold data, or it was deleted but a pod may still use its volume. */
+        POSSIBLY_IN_USE,
+        /** The PVC never had a volume, and is not waiting for one with data. */
+        UNBOUND,
+        /** The PVC has a volume, and requests less storage than the spec. */
+        TOO_SMALL,
+        /** The PVC is not the operator's, and so is never deleted. */
+        USER_CREATED
+    }
+
     public ClusterObservation {
         nodes = nodes.stream()
                 .sorted(Comparator.comparingInt(NodeObservation::ordinal))
                 .toList();
-        pvcs = Set.copyOf(pvcs);
-        perhapsUsed = Set.copyOf(perhapsUsed);
-        unbound = Set.copyOf(unbound);
-        small = Set.copyOf(small);
-        handMade = Set.copyOf(handMade);
+        volumes = volumes.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> Set.copyOf(entry.getValue())));
+    }
+
+    /** Returns the ordinals of the nodes whose volumes are in this state. */
+    public Set<Integer> volumes(VolumeState state) {
+        return Objects.requireNonNull(volumes.get(state));
     }
 
     /** The same, if the user had chosen to recover from this node. */
     public ClusterObservation recoveringFrom(String nodeId) {
         return new ClusterObservation(
                 names,
-                desiredReplicas,
-                deletesVolumes,
-                startsFromBackup,
+                new Desired(desired.replicas, desired.deletesVolumes, desired.startsFromBackup, Optional.of(nodeId)),
                 specApplied,
                 wasFormed,
-                Optional.of(nodeId),
                 identity,
                 hasHeartbeatSecret,
                 statefulSetReplicas,
                 pvcTemplateDiffers,
                 nodes,
-                pvcs,
-                perhapsUsed,
-                unbound,
-                small,
-                handMade);
+                volumes);
     }
 
     /** The state of the leader; if two nodes claim to lead, that of the latest term. */

@@ -1,5 +1,6 @@
 package io.groupmembership.operator.cluster.plan;
 
+import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Configure;
 import io.groupmembership.operator.cluster.plan.ClusterStep.DeleteVolume;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Done;
@@ -134,18 +135,19 @@ public final class ClusterPlan {
         if (observed.statefulSetReplicas().orElse(0) > 0) {
             return Optional.empty();
         }
-        Optional<Integer> unbound =
-                observed.unbound().stream().filter(this::mayDeletePvc).min(Integer::compare);
+        Optional<Integer> unbound = observed.volumes(VolumeState.UNBOUND).stream()
+                .filter(this::mayDeletePvc)
+                .min(Integer::compare);
         if (observed.statefulSetReplicas().isEmpty() && unbound.isPresent()) {
             return Optional.of(new DropClaim(unbound.get()));
         }
         int volumes = observed.identity().isPresent()
-                ? observed.pvcs().stream()
+                ? observed.volumes(VolumeState.HAS_DATA).stream()
                         .mapToInt(ordinal -> ordinal + 1)
                         .max()
                         .orElse(0)
                 : 0;
-        return Optional.of(new RaiseReplicas(Math.max(observed.desiredReplicas(), volumes)));
+        return Optional.of(new RaiseReplicas(Math.max(observed.desired().replicas(), volumes)));
     }
 
     private Optional<ClusterStep> recordIdentity() {
@@ -170,7 +172,7 @@ public final class ClusterPlan {
 
     /** An unformed node has a recovery epoch only if it has received a backup. */
     private ClusterStep recordFounder(RaftState first) {
-        return observed.startsFromBackup() && first.recoveryEpoch() == 0
+        return observed.desired().startsFromBackup() && first.recoveryEpoch() == 0
                 ? new Wait(
                         "WaitingForBackup",
                         "waiting for a backup: gm restore FILE --kubernetes "
@@ -217,7 +219,7 @@ public final class ClusterPlan {
      */
     private int minimumPeers() {
         int peers = observed.configuration().size();
-        return peers < observed.desiredReplicas() ? observed.desiredReplicas() : 1;
+        return peers < observed.desired().replicas() ? observed.desired().replicas() : 1;
     }
 
     private Optional<ClusterStep> refuseForeignVolume() {
@@ -268,8 +270,9 @@ public final class ClusterPlan {
         if (peers == 0) {
             return Optional.of(new Wait("NodesStarting", "no node has reported its configuration yet"));
         }
-        if (observed.recoverFrom().isPresent() && peers > 1) {
-            return Optional.of(recovery.planRequested(observed.recoverFrom().get()));
+        if (observed.desired().recoverFrom().isPresent() && peers > 1) {
+            return Optional.of(
+                    recovery.planRequested(observed.desired().recoverFrom().get()));
         }
         List<String> gone = observed.configuration().stream()
                 .filter(recovery::isGone)
@@ -297,7 +300,7 @@ public final class ClusterPlan {
     }
 
     private Optional<ClusterStep> withdrawRecoveryRequest() {
-        return observed.recoverFrom().map(_ -> new ForgetRecovery());
+        return observed.desired().recoverFrom().map(_ -> new ForgetRecovery());
     }
 
     private Optional<ClusterStep> awaitConfigurationChange() {
@@ -308,9 +311,10 @@ public final class ClusterPlan {
 
     private Optional<ClusterStep> correctAwaitedPeers() {
         return observed.nodes().stream()
-                .filter(node -> observed.configuration().size() >= observed.desiredReplicas()
-                        && observed.isVoter(node)
-                        && node.isActive())
+                .filter(node ->
+                        observed.configuration().size() >= observed.desired().replicas()
+                                && observed.isVoter(node)
+                                && node.isActive())
                 .filter(node -> node.state()
                         .filter(state -> state.peers().equals(observed.configuration()))
                         .map(RaftState::awaitedPeers)
@@ -318,7 +322,10 @@ public final class ClusterPlan {
                         .isPresent())
                 .findFirst()
                 .map(node -> new Form(
-                        node.nodeId(), node.peerId(), node.isPeer(identity().founder()), observed.desiredReplicas()));
+                        node.nodeId(),
+                        node.peerId(),
+                        node.isPeer(identity().founder()),
+                        observed.desired().replicas()));
     }
 
     private Optional<ClusterStep> removeWipedPeer() {
@@ -349,25 +356,26 @@ public final class ClusterPlan {
         }
         return observed.nodes().stream()
                 .filter(node -> node.sendsLargeSnapshots()
-                        && node.ordinal() < observed.desiredReplicas()
+                        && node.ordinal() < observed.desired().replicas()
                         && observed.isVoter(node))
                 .filter(node -> node.ready() && node.isActive() && !node.terminating())
                 .filter(node -> !leaderState().silentPeers().contains(node.peerId()))
                 .findFirst()
                 .<ClusterStep>map(node -> new MoveLeadership(leader, node.nodeId()))
                 .or(() -> observed.configuration().size() > 2
-                                && observed.desiredReplicas()
+                                && observed.desired().replicas()
                                         > observed.configuration().size()
                         ? restartOutdatedPod()
                         : Optional.empty());
     }
 
     private Optional<ClusterStep> raiseReplicas() {
-        if (observed.desiredReplicas() <= replicas()) {
+        if (observed.desired().replicas() <= replicas()) {
             return Optional.empty();
         }
-        Optional<Integer> leftOver = observed.pvcs().stream()
-                .filter(ordinal -> ordinal >= replicas() && ordinal < observed.desiredReplicas())
+        Optional<Integer> leftOver = observed.volumes(VolumeState.HAS_DATA).stream()
+                .filter(ordinal ->
+                        ordinal >= replicas() && ordinal < observed.desired().replicas())
                 // a hand-made claim may be new; if it is not, that shows before its node is admitted
                 .filter(ordinal -> !observed.votingOrdinals().contains(ordinal) && mayDeletePvc(ordinal))
                 .min(Integer::compare);
@@ -376,13 +384,13 @@ public final class ClusterPlan {
                         "the old claim data-" + observed.names().nodeId(ordinal)
                                 + " still exists from before the cluster was scaled down:"
                                 + " delete it, and the node will start with an empty volume"))
-                .orElseGet(() -> new RaiseReplicas(observed.desiredReplicas())));
+                .orElseGet(() -> new RaiseReplicas(observed.desired().replicas())));
     }
 
     private Optional<ClusterStep> addPeer() {
         List<RaftState.Peer> now = observed.configuration();
         TreeSet<Integer> voting = observed.votingOrdinals();
-        int missing = (int) IntStream.range(0, observed.desiredReplicas())
+        int missing = (int) IntStream.range(0, observed.desired().replicas())
                 .filter(ordinal -> !voting.contains(ordinal))
                 .count();
         if (missing == 0) {
@@ -391,14 +399,14 @@ public final class ClusterPlan {
         // don't stay at an even number of nodes: it tolerates no more failures than one node fewer
         int awaited = Math.min(missing, now.size() < 3 || now.size() % 2 == 0 ? 1 : 2);
         List<NodeObservation> waiting = observed.nodes().stream()
-                .filter(node -> node.ordinal() < observed.desiredReplicas() && !voting.contains(node.ordinal()))
+                .filter(node -> node.ordinal() < observed.desired().replicas() && !voting.contains(node.ordinal()))
                 .filter(node -> node.isFormed() && !node.terminating())
                 .limit(awaited)
                 .toList();
         if (waiting.size() < awaited) {
             return Optional.of(new Wait(
                     "NodesStarting",
-                    waitingFor(IntStream.range(0, observed.desiredReplicas())
+                    waitingFor(IntStream.range(0, observed.desired().replicas())
                             .filter(ordinal -> !voting.contains(ordinal))
                             .filter(ordinal -> observed.node(ordinal)
                                     .filter(NodeObservation::isFormed)
@@ -407,7 +415,7 @@ public final class ClusterPlan {
                             .toList())));
         }
         NodeObservation next = waiting.getFirst();
-        if (observed.handMade().contains(next.ordinal())
+        if (observed.volumes(VolumeState.USER_CREATED).contains(next.ordinal())
                 && !next.state().orElseThrow().peers().isEmpty()) {
             return Optional.of(new Refuse(
                     "StaleVolume",
@@ -421,14 +429,14 @@ public final class ClusterPlan {
 
     private Optional<ClusterStep> removePeer() {
         int highest = observed.votingOrdinals().last();
-        if (highest < observed.desiredReplicas()) {
+        if (highest < observed.desired().replicas()) {
             return Optional.empty();
         }
         String leader = leaderState().nodeId();
-        if (ClusterNames.ordinal(leader) >= observed.desiredReplicas()) {
+        if (ClusterNames.ordinal(leader) >= observed.desired().replicas()) {
             return Optional.of(observed.nodes().stream()
                     .filter(node ->
-                            node.ordinal() < observed.desiredReplicas() && observed.isVoter(node) && node.isActive())
+                            node.ordinal() < observed.desired().replicas() && observed.isVoter(node) && node.isActive())
                     .findFirst()
                     .<ClusterStep>map(node -> new MoveLeadership(leader, node.nodeId()))
                     .orElseGet(() -> new Wait("NoSuccessor", "none of the remaining nodes can lead yet")));
@@ -459,14 +467,14 @@ public final class ClusterPlan {
     }
 
     private Optional<ClusterStep> lowerReplicas() {
-        return replicas() > observed.desiredReplicas()
-                ? Optional.of(new LowerReplicas(observed.desiredReplicas()))
+        return replicas() > observed.desired().replicas()
+                ? Optional.of(new LowerReplicas(observed.desired().replicas()))
                 : Optional.empty();
     }
 
     private Optional<ClusterStep> deleteUnusedVolume() {
-        return observed.pvcs().stream()
-                .filter(ordinal -> observed.deletesVolumes()
+        return observed.volumes(VolumeState.HAS_DATA).stream()
+                .filter(ordinal -> observed.desired().deletesVolumes()
                         && ordinal >= replicas()
                         && observed.node(ordinal).isEmpty())
                 .filter(this::mayDeletePvc)
@@ -475,12 +483,12 @@ public final class ClusterPlan {
     }
 
     private boolean mayDeletePvc(int ordinal) {
-        return !observed.handMade().contains(ordinal);
+        return !observed.volumes(VolumeState.USER_CREATED).contains(ordinal);
     }
 
     /** Comes last, because Kubernetes refuses this if the storage class can't expand volumes. */
     private Optional<ClusterStep> growVolume() {
-        return observed.small().stream()
+        return observed.volumes(VolumeState.TOO_SMALL).stream()
                 .filter(ordinal -> ordinal < replicas())
                 .min(Integer::compare)
                 .map(GrowVolume::new);

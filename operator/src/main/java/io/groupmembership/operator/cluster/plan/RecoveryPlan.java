@@ -1,5 +1,6 @@
 package io.groupmembership.operator.cluster.plan;
 
+import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.ClusterStep.RecordRecovery;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Recover;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Refuse;
@@ -53,7 +54,7 @@ final class RecoveryPlan {
         return observed.node(nodeId)
                 .flatMap(NodeObservation::state)
                 .map(state -> !state.peerId().equals(peer.peerId()))
-                .orElseGet(() -> !observed.perhapsUsed().contains(ClusterNames.ordinal(nodeId)));
+                .orElseGet(() -> !observed.volumes(VolumeState.POSSIBLY_IN_USE).contains(ClusterNames.ordinal(nodeId)));
     }
 
     /** Continues a recorded recovery that has not been carried out. */

@@ -2,7 +2,6 @@ package io.groupmembership.operator.group.cache;
 
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.operator.group.status.GroupObservation.NamespaceVerdict;
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.injection.placement.AllowedNamespacesRule;
 import io.groupmembership.operator.injection.placement.PodNamespace;
@@ -35,5 +34,13 @@ public record NamespaceInfo(String name, String resourceVersion, Map<String, Str
         return AllowedNamespacesRule.allows(cluster, new PodNamespace(actual.name(), actual.labels(), Map.of()))
                 ? NamespaceVerdict.ALLOWED
                 : NamespaceVerdict.NOT_ALLOWED;
+    }
+
+    /** Whether the group's namespace may have groups of this cluster. */
+    public enum NamespaceVerdict {
+        ALLOWED,
+        NOT_ALLOWED,
+        /** The namespace does not exist, or is being deleted. */
+        MISSING
     }
 }

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.operator.group.cache.NamespaceInfo.NamespaceVerdict;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.queue.WriteRateLimiter;
 import io.groupmembership.operator.group.slice.ServiceInfo;
@@ -15,8 +16,6 @@ import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.group.slice.ServiceInfoReader;
 import io.groupmembership.operator.group.slice.SliceCodec;
 import io.groupmembership.operator.group.slice.SliceInfo;
-import io.groupmembership.operator.group.status.GroupObservation.NamespaceVerdict;
-import io.groupmembership.operator.group.status.NetworkPolicyDiagnosis;
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.injection.placement.ClusterBinding;
 import io.groupmembership.operator.injection.placement.PodNamespace;
@@ -64,7 +63,7 @@ public final class ObjectCache implements AutoCloseable {
     private final SlimInformer<Namespace, NamespaceInfo> namespaces;
 
     /** Only for explanations, so nothing waits for these. */
-    private final SlimInformer<NetworkPolicy, NetworkPolicyDiagnosis.NetworkPolicyInfo> networkPolicies;
+    private final SlimInformer<NetworkPolicy, NetworkPolicyInfo> networkPolicies;
 
     private final InverseIndex<ServiceKey, GroupKey> groupsByService = new InverseIndex<>();
     private final InverseIndex<ServiceKey, String> slicesByService = new InverseIndex<>();
@@ -105,7 +104,7 @@ public final class ObjectCache implements AutoCloseable {
         this.namespaces = new SlimInformer<>(kubernetes.namespaces(), NamespaceInfo::of, Namespace::new);
         this.networkPolicies = new SlimInformer<>(
                 watched.select(kubernetes.network().v1().networkPolicies(), all -> all),
-                NetworkPolicyDiagnosis.NetworkPolicyInfo::of,
+                NetworkPolicyInfo::of,
                 NetworkPolicy::new);
         groups.addListener(this::indexGroup);
         slices.addListener(this::indexSlice);
@@ -185,7 +184,7 @@ public final class ObjectCache implements AutoCloseable {
         return trialPods.has(group);
     }
 
-    public SlimInformer<NetworkPolicy, NetworkPolicyDiagnosis.NetworkPolicyInfo> networkPolicies() {
+    public SlimInformer<NetworkPolicy, NetworkPolicyInfo> networkPolicies() {
         return networkPolicies;
     }
 

@@ -245,11 +245,6 @@ public final class WorkQueue<K> {
                         .count();
     }
 
-    boolean isInFlight(K key) {
-        Entry<K> entry = entries.get(key);
-        return entry != null && entry.state == State.WRITING;
-    }
-
     private Entry<K> enter(K key, long now) {
         Entry<K> entry = new Entry<>(key, nextOrder++, now);
         entries.put(key, entry);

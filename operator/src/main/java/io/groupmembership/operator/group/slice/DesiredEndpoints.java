@@ -55,25 +55,25 @@ public final class DesiredEndpoints {
 
     /** Whether a member's pod should get traffic. */
     public static boolean serves(PodInfo pod, MirroredMember member, Optional<MirroredMember> leader) {
-        return pod.ready() && !isDrained(pod, member) && runsCommand(pod, member, leader);
+        return pod.status().ready() && !isDrained(pod, member) && runsCommand(pod, member, leader);
     }
 
     /** Whether two states of a pod may lead to different endpoints. */
     public static boolean differ(PodInfo before, PodInfo after) {
-        return before.ready() != after.ready()
-                || before.drained() != after.drained()
-                || before.terminating() != after.terminating()
+        return before.status().ready() != after.status().ready()
+                || before.status().drained() != after.status().drained()
+                || before.status().terminating() != after.status().terminating()
                 || before.hasEnded() != after.hasEnded()
                 || !before.uid().equals(after.uid())
                 || !before.group().equals(after.group())
-                || !before.ips().equals(after.ips())
-                || !before.nodeName().equals(after.nodeName())
-                || !before.zone().equals(after.zone());
+                || !before.location().ips().equals(after.location().ips())
+                || !before.location().nodeName().equals(after.location().nodeName())
+                || !before.location().zone().equals(after.location().zone());
     }
 
     static boolean isDrained(PodInfo pod, MirroredMember member) {
         // a terminating pod is drained to keep work from it, but still serves if no other endpoint is ready
-        return pod.drained() || (member.isDrained() && !pod.terminating());
+        return pod.status().drained() || (member.isDrained() && !pod.status().terminating());
     }
 
     static boolean isMember(PodInfo pod, GroupKey group, MirroredMember member) {
@@ -106,7 +106,9 @@ public final class DesiredEndpoints {
     }
 
     private static Optional<String> address(PodInfo pod, AddressType type) {
-        return pod.ips().stream().filter(ip -> AddressType.of(ip) == type).findFirst();
+        return pod.location().ips().stream()
+                .filter(ip -> AddressType.of(ip) == type)
+                .findFirst();
     }
 
     private static SliceEndpoint endpoint(ServiceInfo service, PodInfo pod, String address, boolean serving) {
@@ -114,16 +116,19 @@ public final class DesiredEndpoints {
                 Optional.of(pod.uid()),
                 pod.name(),
                 address,
-                service.publishNotReady() || (serving && !pod.terminating()),
+                service.publishNotReady() || (serving && !pod.status().terminating()),
                 serving,
-                pod.terminating(),
-                pod.nodeName(),
-                pod.zone(),
-                pod.subdomain().equals(service.name()) ? pod.hostname() : "",
+                pod.status().terminating(),
+                pod.location().nodeName(),
+                pod.location().zone(),
+                pod.location().subdomain().equals(service.name())
+                        ? pod.location().hostname()
+                        : "",
                 switch (service.preference()) {
                     case NONE -> Hints.NONE;
-                    case SAME_ZONE -> new Hints(pod.zone(), "");
-                    case SAME_NODE -> new Hints(pod.zone(), pod.nodeName());
+                    case SAME_ZONE -> new Hints(pod.location().zone(), "");
+                    case SAME_NODE ->
+                        new Hints(pod.location().zone(), pod.location().nodeName());
                 });
     }
 }

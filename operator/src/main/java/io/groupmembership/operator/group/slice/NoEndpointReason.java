@@ -68,13 +68,13 @@ public record NoEndpointReason(String reason, String message) {
             return new NoEndpointReason("PodNotFound", "has no running pod with the label of this group");
         }
         PodInfo pod = found.get();
-        if (pod.terminating()) {
+        if (pod.status().terminating()) {
             return new NoEndpointReason("PodTerminating", "is being deleted");
         }
         if (DesiredEndpoints.isDrained(pod, member)) {
             return new NoEndpointReason("Drained", "is drained");
         }
-        if (!pod.ready()) {
+        if (!pod.status().ready()) {
             boolean advise = leaderOnly && !pod.leadsWhenReady() && !pod.lead().runsWhileLeader();
             return new NoEndpointReason(
                     "NotReady",

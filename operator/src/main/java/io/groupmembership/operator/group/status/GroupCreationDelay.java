@@ -49,13 +49,13 @@ final class GroupCreationDelay {
     Instant earliest(GroupKey group, List<MirroredMember> members, List<PodInfo> awaited, Instant now) {
         Instant needed = members.stream().allMatch(this::isLeaving)
                 ? awaited.stream()
-                        .map(pod -> pod.createdAt().plus(AFTER_FIRST_POD))
+                        .map(pod -> pod.status().createdAt().plus(AFTER_FIRST_POD))
                         .min(Comparator.naturalOrder())
                         .orElse(now.plus(RECHECK_INTERVAL))
                 : now;
         Stream<Instant> restores = Stream.concat(
                         members.stream().flatMap(member -> pod(member).stream()), awaited.stream())
-                .flatMap(pod -> pod.restoredAt().stream())
+                .flatMap(pod -> pod.status().restoredAt().stream())
                 .map(at -> at.plus(AFTER_RESTORE));
         return Stream.concat(restores, Stream.of(now, needed, blockedUntil.getOrDefault(group, now)))
                 .max(Comparator.naturalOrder())
@@ -64,7 +64,7 @@ final class GroupCreationDelay {
 
     /** Only a member with a run must have a labelled pod. */
     private boolean isLeaving(MirroredMember member) {
-        return pod(member).map(PodInfo::terminating).orElse(member.run() != 0);
+        return pod(member).map(pod -> pod.status().terminating()).orElse(member.run() != 0);
     }
 
     private Optional<PodInfo> pod(MirroredMember member) {

@@ -2,6 +2,7 @@ package io.groupmembership.operator.group.status;
 
 import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.operator.group.cache.GroupObject;
+import io.groupmembership.operator.group.cache.NamespaceInfo.NamespaceVerdict;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.GroupSummary;
 import io.groupmembership.operator.group.sync.PolicyState;
@@ -57,13 +58,5 @@ public record GroupObservation(
         /** Not now, but a moment ago: too early to report. */
         INTERRUPTED,
         LOST
-    }
-
-    /** Whether the group's namespace may have groups of this cluster. */
-    public enum NamespaceVerdict {
-        ALLOWED,
-        NOT_ALLOWED,
-        /** The namespace does not exist, or is being deleted. */
-        MISSING
     }
 }

@@ -8,6 +8,7 @@ import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.cache.GroupObject;
 import io.groupmembership.operator.group.cache.MirroredCluster;
+import io.groupmembership.operator.group.cache.NetworkPolicyInfo;
 import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.client.GroupWriter;
 import io.groupmembership.operator.group.follow.ClusterFollower;
@@ -188,7 +189,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
         if (troubled.isEmpty()) {
             return Optional.empty();
         }
-        List<NetworkPolicyDiagnosis.NetworkPolicyInfo> all = cache.networkPolicies()
+        List<NetworkPolicyInfo> all = cache.networkPolicies()
                 .all()
                 .filter(policy -> policy.namespace().equals(key.namespace())
                         || policy.namespace().equals(cluster.key().namespace()))

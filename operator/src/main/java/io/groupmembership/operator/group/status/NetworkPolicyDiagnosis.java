@@ -3,17 +3,13 @@ package io.groupmembership.operator.group.status;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
 import io.groupmembership.crds.Conditions.Finding;
 import io.groupmembership.crds.Conditions.Status;
 import io.groupmembership.crds.GroupStatus;
-import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.group.cache.NetworkPolicyInfo;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.injection.placement.AllowedNamespacesRule;
 import io.groupmembership.operator.kubernetes.ClusterKey;
@@ -41,28 +37,6 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
     private static final int ANSWER_PORT =
             NodePorts.ofBase(NodePorts.DEFAULT_BASE).udp();
 
-    public record NetworkPolicyInfo(String namespace, String name, String resourceVersion, NetworkPolicySpec spec)
-            implements SlimInformer.Info {
-        public static NetworkPolicyInfo of(NetworkPolicy policy) {
-            ObjectMeta metadata = policy.getMetadata();
-            return new NetworkPolicyInfo(
-                    metadata.getNamespace(),
-                    metadata.getName(),
-                    metadata.getResourceVersion(),
-                    policy.getSpec() == null ? new NetworkPolicySpec() : policy.getSpec());
-        }
-
-        LabelSelector selector() {
-            return spec.getPodSelector() == null ? new LabelSelector() : spec.getPodSelector();
-        }
-
-        boolean isolates(String podNamespace, Map<String, String> labels, String direction) {
-            return namespace.equals(podNamespace)
-                    && spec.getPolicyTypes().contains(direction)
-                    && AllowedNamespacesRule.matches(selector(), labels);
-        }
-    }
-
     /**
      * A network need not enforce policies, so only what the pod suffers from is reported.
      *
@@ -79,7 +53,7 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
         // heartbeats fall back to TCP, so either protocol will do
         boolean allowsHeartbeats = ofIngress.isEmpty()
                 || ofIngress.stream()
-                        .flatMap(policy -> policy.spec.getIngress().stream())
+                        .flatMap(policy -> policy.spec().getIngress().stream())
                         .anyMatch(rule -> hasNodes(rule.getFrom(), pod)
                                 && (hasPort(rule.getPorts(), "UDP", pod.heartbeatPort(), MemberPod.HEARTBEAT_PORT_NAME)
                                         || hasPort(
@@ -89,12 +63,12 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
                                                 MemberPod.HEALTH_PORT_NAME)));
         boolean allowsApiCalls = ofEgress.isEmpty()
                 || ofEgress.stream()
-                        .flatMap(policy -> policy.spec.getEgress().stream())
+                        .flatMap(policy -> policy.spec().getEgress().stream())
                         .anyMatch(rule -> hasNodes(rule.getTo(), pod)
                                 && hasPort(rule.getPorts(), "TCP", ClusterKey.CLIENT_PORT, "http"));
         boolean allowsDns = ofEgress.isEmpty()
                 || ofEgress.stream()
-                        .flatMap(policy -> policy.spec.getEgress().stream())
+                        .flatMap(policy -> policy.spec().getEgress().stream())
                         .anyMatch(rule ->
                                 DNS_PORTS.stream().anyMatch(port -> hasPort(rule.getPorts(), "UDP", port, "dns")));
         if (isOut && !(allowsApiCalls && allowsDns)) {
@@ -122,7 +96,7 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
                 .filter(policy -> policy.isolates(cluster.namespace(), cluster.nodeLabels(), "Ingress"))
                 .toList();
         boolean admits = isolating.stream()
-                .flatMap(policy -> policy.spec.getIngress().stream())
+                .flatMap(policy -> policy.spec().getIngress().stream())
                 .anyMatch(rule -> hasPeer(rule.getFrom(), pod, podNamespace, pod.labels())
                         && hasPort(rule.getPorts(), "TCP", ClusterKey.CLIENT_PORT, "http"));
         return isolating.stream()
@@ -215,7 +189,7 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
                 GroupStatus.NETWORK_BLOCKED,
                 Status.TRUE,
                 "NetworkPolicy",
-                "NetworkPolicy " + first(isolating).name + " " + effect + ". To allow that, run: " + remedy);
+                "NetworkPolicy " + first(isolating).name() + " " + effect + ". To allow that, run: " + remedy);
     }
 
     private static ObjectNode addRule(ArrayNode rules, int tcp, int udp) {

@@ -86,11 +86,11 @@ record Roster(
                 list.add(new MemberStatus(
                         member.memberId(),
                         state.words(),
-                        pod == null ? null : orNull(pod.nodeName()),
-                        pod == null || pod.ips().isEmpty()
+                        pod == null ? null : orNull(pod.location().nodeName()),
+                        pod == null || pod.location().ips().isEmpty()
                                 ? orNull(member.address())
-                                : pod.ips().getFirst(),
-                        pod == null ? null : pod.createdAt(),
+                                : pod.location().ips().getFirst(),
+                        pod == null ? null : pod.status().createdAt(),
                         owned.orElse(null),
                         leads ? member.leadOrder() : null));
             }
@@ -102,8 +102,8 @@ record Roster(
                     ? MemberState.of(leads, member.isDrained(), member.isReady(), member.isStandby())
                     : MemberState.of(
                             leads,
-                            member.isDrained() || pod.drained(),
-                            member.isReady() && pod.ready(),
+                            member.isDrained() || pod.status().drained(),
+                            member.isReady() && pod.status().ready(),
                             member.isStandby() || pod.lead().runsWhileLeader());
         }
 
@@ -125,7 +125,9 @@ record Roster(
                     pods,
                     out.size(),
                     out.stream()
-                            .sorted(Comparator.comparing(PodInfo::createdAt).thenComparing(PodInfo::name))
+                            .sorted(Comparator.comparing(
+                                            (PodInfo pod) -> pod.status().createdAt())
+                                    .thenComparing(PodInfo::name))
                             .limit(CurrentGroup.MAX_LISTED)
                             .map(pod -> {
                                 NonMemberReason absence = reason.apply(pod);

@@ -5,9 +5,9 @@ import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.group.trial.RevisionStateMachine;
 import io.groupmembership.operator.group.trial.TrialEvent;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
-import io.groupmembership.operator.pod.WaitingPodMessage;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import java.time.Instant;
 import java.util.Comparator;
@@ -36,27 +36,28 @@ public record WorkloadProblem(String reason, String message, String state, Optio
             List<RevisionStatus> revisions) {
         // the report may be older than the view
         List<GroupProblem> current = reported.stream()
-                .filter(one -> !one.work().equals(GroupProblem.LEAD)
-                        || Optional.ofNullable(one.incarnation()).equals(leader.map(MirroredMember::incarnation)))
+                .filter(problem -> !problem.work().equals(GroupProblem.LEAD)
+                        || Optional.ofNullable(problem.incarnation()).equals(leader.map(MirroredMember::incarnation)))
                 .toList();
         return Stream.of(
                         leader.flatMap(one -> ofLeader(one, pods, current, revisions)).stream(),
                         current.stream().map(WorkloadProblem::ofNodes),
                         ofTrials(pods, revisions).stream())
                 .flatMap(some -> some)
-                .sorted(Comparator.comparingInt(one -> WORST_FIRST.indexOf(one.state)))
+                .sorted(Comparator.comparingInt(problem -> WORST_FIRST.indexOf(problem.state)))
                 .toList();
     }
 
     static boolean makeLeaderUnavailable(List<WorkloadProblem> problems) {
-        return problems.stream().anyMatch(one -> one.state.equals(GroupState.UNAVAILABLE));
+        return problems.stream().anyMatch(problem -> problem.state.equals(GroupState.UNAVAILABLE));
     }
 
-    private static WorkloadProblem ofNodes(GroupProblem one) {
-        String state = one.stopsLead()
+    private static WorkloadProblem ofNodes(GroupProblem problem) {
+        String state = problem.stopsLead()
                 ? GroupState.UNAVAILABLE
-                : one.severity().equals(GroupProblem.INFO) ? GroupState.HEALTHY : GroupState.DEGRADED;
-        return new WorkloadProblem(one.reason(), one.detail(), state, Optional.of(Instant.parse(one.since())));
+                : problem.severity().equals(GroupProblem.INFO) ? GroupState.HEALTHY : GroupState.DEGRADED;
+        return new WorkloadProblem(
+                problem.reason(), problem.detail(), state, Optional.of(Instant.parse(problem.since())));
     }
 
     private static Optional<WorkloadProblem> ofLeader(
@@ -80,18 +81,19 @@ public record WorkloadProblem(String reason, String message, String state, Optio
         if (!pod.run().map(MirroredMember::fingerprint).equals(Optional.of(leader.run()))) {
             return ofOperator("LeaderNotRunning", "a container" + name + " has ended", state);
         }
-        if (reported.stream().anyMatch(one -> one.reason().equals("LeaderReplaced"))
-                || pod.containers().stream()
-                        .anyMatch(one -> one.name().equals(WaitingPodMessage.SIDECAR)
-                                && !(one.state() instanceof ContainerState.Running))) {
+        if (reported.stream().anyMatch(problem -> problem.reason().equals("LeaderReplaced"))
+                || pod.containers().all().stream()
+                        .anyMatch(container -> container.name().equals(MemberPod.SIDECAR_NAME)
+                                && !(container.state() instanceof ContainerState.Running))) {
             return ofOperator("SidecarRestarted", "the sidecar" + name + " has ended or was restarted", state);
         }
-        boolean isExplained = reported.stream().anyMatch(one -> one.work().equals(GroupProblem.LEAD));
+        boolean isExplained =
+                reported.stream().anyMatch(problem -> problem.work().equals(GroupProblem.LEAD));
         // a pod on trial works, but is not ready for Kubernetes
         boolean isOnTrial = revisions.stream()
-                .anyMatch(one -> RevisionStateMachine.isOnTrial(one)
-                        && TrialEvent.podOf(one).equals(pod.name()));
-        return usesLead && !isExplained && !((pod.ready() || isOnTrial) && leader.isReady())
+                .anyMatch(revision -> RevisionStateMachine.isOnTrial(revision)
+                        && TrialEvent.podOf(revision).equals(pod.name()));
+        return usesLead && !isExplained && !((pod.status().ready() || isOnTrial) && leader.isReady())
                 ? ofOperator("LeaderNotReady", "the pod" + name + " is not ready", state)
                 : Optional.empty();
     }
@@ -103,19 +105,19 @@ public record WorkloadProblem(String reason, String message, String state, Optio
                 .map(trial -> trial.revision().id())
                 .collect(Collectors.toSet());
         return revisions.stream()
-                .filter(one -> present.contains(one.id()))
-                .flatMap(one -> ofTrial(one).stream())
-                .min(Comparator.comparingInt((WorkloadProblem one) -> WORST_FIRST.indexOf(one.state))
+                .filter(revision -> present.contains(revision.id()))
+                .flatMap(revision -> ofTrial(revision).stream())
+                .min(Comparator.comparingInt((WorkloadProblem problem) -> WORST_FIRST.indexOf(problem.state))
                         .thenComparing(WorkloadProblem::message));
     }
 
-    private static Optional<WorkloadProblem> ofTrial(RevisionStatus one) {
-        String pod = TrialEvent.podOf(one);
-        return switch (one.phase()) {
+    private static Optional<WorkloadProblem> ofTrial(RevisionStatus revision) {
+        String pod = TrialEvent.podOf(revision);
+        return switch (revision.phase()) {
             case RevisionStatus.FAILED ->
                 ofOperator(
                         "TrialFailed",
-                        "revision " + one.name() + " has failed its trial: " + one.message()
+                        "revision " + revision.name() + " has failed its trial: " + revision.message()
                                 + ". To try again, delete pod " + pod,
                         GroupState.DEGRADED);
             case RevisionStatus.WAITING, RevisionStatus.LEADING ->
@@ -124,12 +126,12 @@ public record WorkloadProblem(String reason, String message, String state, Optio
                         "pods of a new revision are not ready until " + pod + " has passed its trial",
                         GroupState.HEALTHY);
             case RevisionStatus.UNTRIED ->
-                ofOperator("OnTrial", TrialEvent.interruption(one), GroupState.HEALTHY)
-                        .filter(_ -> one.message() != null);
+                ofOperator("OnTrial", TrialEvent.interruption(revision), GroupState.HEALTHY)
+                        .filter(_ -> revision.message() != null);
             case RevisionStatus.PREVIEW ->
                 ofOperator(
                         "Preview",
-                        "revision " + one.name() + " leads once the pods of the present one are gone",
+                        "revision " + revision.name() + " leads once the pods of the present one are gone",
                         GroupState.HEALTHY);
             default -> Optional.empty();
         };

@@ -53,7 +53,10 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
 
     /** Returns the groups that need a turn. */
     public Stream<GroupKey> onPodChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
-        before.filter(pod -> after.isEmpty() && isOwn(pod) && pod.hasLeaderLabels() && !pod.terminating())
+        before.filter(pod -> after.isEmpty()
+                        && isOwn(pod)
+                        && pod.hasLeaderLabels()
+                        && !pod.status().terminating())
                 .ifPresent(pod -> vanished.set(ObjectCache.groupOf(pod), pod, true));
         boolean same = before.isPresent()
                 && after.isPresent()

@@ -61,7 +61,7 @@ public record StandbyWarnings(ObjectCache cache, EventWriter events, InstantSour
         pods.stream()
                 .filter(pod -> (pod.hasLeaderLabels() || pod.run().isEmpty())
                         && !pod.lead().warnings().isEmpty()
-                        && now.isBefore(pod.createdAt().plus(MAX_POD_AGE)))
+                        && now.isBefore(pod.status().createdAt().plus(MAX_POD_AGE)))
                 .takeWhile(_ -> clock.instant().isBefore(now.plus(SWEEP_TIMEOUT)))
                 .forEach(pod -> events.write(
                         EventWriter.pod(pod.namespace(), pod.name(), pod.uid().toString()),

@@ -2,10 +2,10 @@ package io.groupmembership.operator.group.trial;
 
 import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.operator.group.follow.MirroredMember;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.PodInfo;
-import io.groupmembership.operator.pod.WaitingPodMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,16 +51,22 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                 && member.filter(one -> one.run() == 0
                                 || one.run()
                                         == MirroredMember.fingerprint(pod.run().orElseThrow()))
-                        .filter(one -> pod.lead().drainedForTrial() || !(one.isDrained() || pod.drained()))
+                        .filter(one -> pod.lead().drainedForTrial()
+                                || !(one.isDrained() || pod.status().drained()))
                         .isPresent();
     }
 
     boolean serves() {
-        return leads && pod.ready() && member.filter(MirroredMember::isReady).isPresent();
+        return leads
+                && pod.status().ready()
+                && member.filter(MirroredMember::isReady).isPresent();
     }
 
     boolean keepsCrashing() {
-        return containers().anyMatch(one -> one.restarts() > 0 && !(one.state() instanceof ContainerState.Running));
+        return pod.containers()
+                .ofMember()
+                .anyMatch(container ->
+                        container.restarts() > 0 && !(container.state() instanceof ContainerState.Running));
     }
 
     long token() {
@@ -72,20 +78,21 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                 pod.name(),
                 pod.uid().toString(),
                 token(),
-                containers().mapToInt(ContainerInfo::restarts).sum(),
+                pod.containers().ofMember().mapToInt(ContainerInfo::restarts).sum(),
                 sidecar().mapToInt(ContainerInfo::restarts).sum());
     }
 
     boolean hasLostSidecarSince(RevisionStatus.TrialPod before) {
         return sidecar()
-                .anyMatch(one ->
-                        one.restarts() > before.sidecarRestarts() || !(one.state() instanceof ContainerState.Running));
+                .anyMatch(container -> container.restarts() > before.sidecarRestarts()
+                        || !(container.state() instanceof ContainerState.Running));
     }
 
     /** How a container of its program has ended, if one has. */
     Optional<String> crashSince(RevisionStatus.TrialPod before) {
         boolean restarted = snapshot().restarts() > before.restarts();
-        return containers()
+        return pod.containers()
+                .ofMember()
                 .flatMap(container -> (container.state() instanceof ContainerState.Terminated end
                                 ? Optional.of(end)
                                 : container
@@ -97,12 +104,8 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                 .findFirst();
     }
 
-    private Stream<ContainerInfo> containers() {
-        return pod.containers().stream()
-                .filter(one -> !one.sidecar() && pod.memberContainers().contains(one.name()));
-    }
-
     private Stream<ContainerInfo> sidecar() {
-        return pod.containers().stream().filter(one -> one.name().equals(WaitingPodMessage.SIDECAR));
+        return pod.containers().all().stream()
+                .filter(container -> container.name().equals(MemberPod.SIDECAR_NAME));
     }
 }

@@ -44,7 +44,7 @@ record LeaderReadinessHistory(
                 .orElse(0);
         boolean servesNow = pods.stream().anyMatch(LeaderCandidate::serves);
         boolean wasReplaced = present != token && token != 0 && isUnservedFor(UNREADY_TIME, leadsSince, now);
-        Set<UUID> uids = pods.stream().map(one -> one.pod().uid()).collect(Collectors.toSet());
+        Set<UUID> uids = pods.stream().map(candidate -> candidate.pod().uid()).collect(Collectors.toSet());
         boolean hasRecovered = serves && !now.isBefore(changedAt.plus(RECOVERY_TIME));
         return new LeaderReadinessHistory(
                 knownSince,

@@ -10,10 +10,10 @@ import static io.groupmembership.crds.RevisionStatus.WAITING;
 
 import io.groupmembership.crds.RevisionStatus;
 import io.groupmembership.crds.RevisionStatus.TrialPod;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.injection.whileleader.PodRevision;
 import io.groupmembership.operator.injection.whileleader.PodTrial;
 import io.groupmembership.operator.pod.PodInfo;
-import io.groupmembership.operator.pod.WaitingPodMessage;
 import io.groupmembership.protocol.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +72,8 @@ public record RevisionStateMachine(
                         || now.isBefore(history.podsChangedAt().plus(SETTLE_TIME)))
                 .forEach(revision -> next.put(revision.id(), advance(revision)));
         livePods()
-                .forEach(one -> one.trial()
+                .forEach(candidate -> candidate
+                        .trial()
                         .filter(_ -> next.size() < RevisionStatus.MAX)
                         .ifPresent(
                                 trial -> next.computeIfAbsent(trial.revision().id(), _ -> initialStatus(trial))));
@@ -85,16 +86,18 @@ public record RevisionStateMachine(
     }
 
     Stream<LeaderCandidate> livePods() {
-        return pods.stream().filter(one -> one.pod().shouldBeMember());
+        return pods.stream().filter(candidate -> candidate.pod().shouldBeMember());
     }
 
     Stream<LeaderCandidate> established() {
-        return livePods().filter(one -> one.isEstablished(stored));
+        return livePods().filter(candidate -> candidate.isEstablished(stored));
     }
 
     /** A move would cut its grace period short. */
     boolean leaderTerminates() {
-        return pods.stream().anyMatch(one -> one.leads() && one.pod().terminating());
+        return pods.stream()
+                .anyMatch(candidate ->
+                        candidate.leads() && candidate.pod().status().terminating());
     }
 
     boolean hasLasted(RevisionStatus revision, Duration time) {
@@ -102,12 +105,12 @@ public record RevisionStateMachine(
     }
 
     private Stream<LeaderCandidate> podsOf(RevisionStatus revision) {
-        return livePods().filter(one -> one.belongsTo(revision));
+        return livePods().filter(candidate -> candidate.belongsTo(revision));
     }
 
     /** A verdict stays while its pods are being replaced, and while its workload is scaled to zero. */
     boolean isObsolete(RevisionStatus revision) {
-        return pods.stream().noneMatch(one -> one.belongsTo(revision))
+        return pods.stream().noneMatch(candidate -> candidate.belongsTo(revision))
                 && (stored.size() >= RevisionStatus.MAX
                         || stored.stream()
                                 .anyMatch(other -> other.phase().equals(PASSED)
@@ -130,22 +133,27 @@ public record RevisionStateMachine(
                 null,
                 null,
                 null);
-        boolean isFirstInstall =
-                trial.terms().isEmpty() && stored.isEmpty() && pods.stream().allMatch(one -> one.belongsTo(fresh));
+        boolean isFirstInstall = trial.terms().isEmpty()
+                && stored.isEmpty()
+                && pods.stream().allMatch(candidate -> candidate.belongsTo(fresh));
         return hasPassed(fresh) || isFirstInstall
                 ? enterPhase(fresh, PASSED, null)
                 : podsOf(fresh)
-                        .filter(one -> one.trial().orElseThrow().state().startsWith("failed"))
+                        .filter(candidate ->
+                                candidate.trial().orElseThrow().state().startsWith("failed"))
                         .findFirst()
-                        .map(one -> endTrial(
-                                enterPhase(fresh, LEADING, one), true, 0, "an earlier operator has recorded that"))
+                        .map(candidate -> endTrial(
+                                enterPhase(fresh, LEADING, candidate),
+                                true,
+                                0,
+                                "an earlier operator has recorded that"))
                         .orElse(fresh);
     }
 
     private boolean hasPassed(RevisionStatus revision) {
         return pods.stream()
-                .filter(one -> one.belongsTo(revision))
-                .map(one -> one.trial().orElseThrow())
+                .filter(candidate -> candidate.belongsTo(revision))
+                .map(candidate -> candidate.trial().orElseThrow())
                 .anyMatch(trial -> trial.state().equals("passed")
                         || (trial.isReady() && trial.terms().isPresent()));
     }
@@ -219,7 +227,7 @@ public record RevisionStateMachine(
                         .filter(pod -> pod.canLead() && isDue(revision, pod))
                         .map(pod -> Map.entry(pod, revision)))
                 .max(Map.Entry.comparingByKey(Comparator.comparing(LeaderCandidate::leads)
-                        .thenComparing(one -> one.pod().createdAt())))
+                        .thenComparing(candidate -> candidate.pod().status().createdAt())))
                 .map(chosen -> enterPhase(chosen.getValue(), WAITING, chosen.getKey()));
     }
 
@@ -319,7 +327,7 @@ public record RevisionStateMachine(
     private static String logs(LeaderCandidate tried, String option) {
         PodInfo pod = tried.pod();
         return ". See kubectl logs -n " + pod.namespace() + " " + pod.name() + " -c "
-                + pod.memberContainers().getFirst() + option + ", and -c " + WaitingPodMessage.SIDECAR
+                + pod.containers().memberNames().getFirst() + option + ", and -c " + MemberPod.SIDECAR_NAME
                 + " for its probes";
     }
 

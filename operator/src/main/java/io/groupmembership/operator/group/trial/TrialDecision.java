@@ -70,11 +70,13 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
                 .orElseGet(() -> new Step.Nothing(trial.isPresent()
                         || !revisions.history().serves()
                         || revisions.stored().stream().anyMatch(revisions::isObsolete)
-                        || revisions.livePods().anyMatch(one -> !one.answers() || isIn(one, UNTRIED, PROMOTED))));
+                        || revisions
+                                .livePods()
+                                .anyMatch(candidate -> !candidate.answers() || isIn(candidate, UNTRIED, PROMOTED))));
     }
 
-    private boolean isIn(LeaderCandidate one, String... phases) {
-        return List.of(phases).contains(one.phaseIn(revisions.stored()));
+    private boolean isIn(LeaderCandidate candidate, String... phases) {
+        return List.of(phases).contains(candidate.phaseIn(revisions.stored()));
     }
 
     private boolean hasEstablished() {
@@ -84,19 +86,20 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
     private Optional<LeaderCandidate> tried(RevisionStatus trial) {
         return revisions
                 .livePods()
-                .filter(one -> one.isNamedBy(trial) && one.canLead())
+                .filter(candidate -> candidate.isNamedBy(trial) && candidate.canLead())
                 .findFirst();
     }
 
     private Optional<Step> annotatePassedPod() {
         return revisions
                 .livePods()
-                .filter(one -> one.trial()
+                .filter(candidate -> candidate
+                                .trial()
                                 .filter(trial -> !trial.state().equals("passed"))
                                 .isPresent()
-                        && isIn(one, PASSED))
+                        && isIn(candidate, PASSED))
                 .findFirst()
-                .map(one -> new Step.Annotate(one.pod(), PodTrial.STATE_ANNOTATION, "passed"));
+                .map(candidate -> new Step.Annotate(candidate.pod(), PodTrial.STATE_ANNOTATION, "passed"));
     }
 
     /** If the lead has just changed, the pod may have led and crashed already. */
@@ -109,19 +112,23 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
     private Optional<Step> moveTo(RevisionStatus trial) {
         return tried(trial)
                 .filter(_ -> trial.phase().equals(WAITING) && isSettled(trial))
-                .map(one -> new Step.MoveLead(one.pod(), Optional.empty()));
+                .map(candidate -> new Step.MoveLead(candidate.pod(), Optional.empty()));
     }
 
     private Optional<Step> replaceUnreadyLeader() {
         return revisions
                 .established()
-                .filter(one -> one.leads()
-                        && one.pod().lead().handsOverIfUnready()
-                        && revisions.history().staysUnready(one.pod().lead().startTimeout(), revisions.now()))
+                .filter(candidate -> candidate.leads()
+                        && candidate.pod().lead().handsOverIfUnready()
+                        && revisions
+                                .history()
+                                .staysUnready(candidate.pod().lead().startTimeout(), revisions.now()))
                 .findFirst()
                 .flatMap(leader -> revisions
                         .established()
-                        .filter(one -> one.canLead() && one.pod().ready() && one.token() > leader.token())
+                        .filter(candidate -> candidate.canLead()
+                                && candidate.pod().status().ready()
+                                && candidate.token() > leader.token())
                         .min(Comparator.comparingLong(LeaderCandidate::token))
                         .map(transferee -> new Step.MoveLead(
                                 transferee.pod(), Optional.of(TrialEvent.ofHandover(leader.pod(), transferee.pod())))));
@@ -133,26 +140,28 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
         Optional<LeaderCandidate> tried = trial.flatMap(this::tried);
         return revisions
                 .livePods()
-                .filter(one -> one.pod().lead().drainedForTrial()
-                        != ((hasEstablished && isIn(one, FAILED, PREVIEW))
-                                || tried.filter(other ->
-                                                !other.equals(one) && blocksTrial(one, other, trial.orElseThrow()))
+                .filter(candidate -> candidate.pod().lead().drainedForTrial()
+                        != ((hasEstablished && isIn(candidate, FAILED, PREVIEW))
+                                || tried.filter(other -> !other.equals(candidate)
+                                                && blocksTrial(candidate, other, trial.orElseThrow()))
                                         .isPresent()))
-                .min(Comparator.comparing(
-                                (LeaderCandidate one) -> !one.pod().lead().drainedForTrial())
+                .min(Comparator.comparing((LeaderCandidate candidate) ->
+                                !candidate.pod().lead().drainedForTrial())
                         .thenComparing(LeaderCandidate::leads))
-                .map(one -> new Step.Annotate(
-                        one.pod(), PodTrial.HOLD_ANNOTATION, one.pod().lead().drainedForTrial() ? "" : "true"));
+                .map(candidate -> new Step.Annotate(
+                        candidate.pod(),
+                        PodTrial.HOLD_ANNOTATION,
+                        candidate.pod().lead().drainedForTrial() ? "" : "true"));
     }
 
     /** A drain would take the traffic from a pod that still runs its hook. */
-    private boolean blocksTrial(LeaderCandidate one, LeaderCandidate tried, RevisionStatus trial) {
-        PodInfo.LeadInfo lead = one.pod().lead();
+    private boolean blocksTrial(LeaderCandidate candidate, LeaderCandidate tried, RevisionStatus trial) {
+        PodInfo.LeadInfo lead = candidate.pod().lead();
         return trial.phase().equals(LEADING)
                 ? preempts
                         && lead.priority() > tried.pod().lead().priority()
                         && revisions.hasLasted(trial, PREEMPTS_AFTER)
-                : ((one.leads() && isSettled(trial)) || lead.drainedForTrial())
+                : ((candidate.leads() && isSettled(trial)) || lead.drainedForTrial())
                         && revisions.hasLasted(trial, lead.hasHook() ? HOOK_TIMEOUT : YIELD_TIMEOUT);
     }
 }

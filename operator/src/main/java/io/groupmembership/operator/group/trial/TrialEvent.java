@@ -13,39 +13,40 @@ public record TrialEvent(EventWriter.Type type, String reason, String message) {
     /** @param hasEstablished whether a pod of a good revision can lead */
     static List<TrialEvent> of(List<RevisionStatus> before, List<RevisionStatus> after, boolean hasEstablished) {
         return after.stream()
-                .filter(one -> before.stream()
-                        .anyMatch(old -> old.id().equals(one.id())
-                                && (!old.phase().equals(one.phase()) || !Objects.equals(old.message(), one.message()))))
-                .flatMap(one -> Stream.ofNullable(ofPhase(one, hasEstablished)))
+                .filter(revision -> before.stream()
+                        .anyMatch(old -> old.id().equals(revision.id())
+                                && (!old.phase().equals(revision.phase())
+                                        || !Objects.equals(old.message(), revision.message()))))
+                .flatMap(revision -> Stream.ofNullable(ofPhase(revision, hasEstablished)))
                 .toList();
     }
 
-    private static @Nullable TrialEvent ofPhase(RevisionStatus one, boolean hasEstablished) {
-        return switch (one.phase()) {
+    private static @Nullable TrialEvent ofPhase(RevisionStatus revision, boolean hasEstablished) {
+        return switch (revision.phase()) {
             case RevisionStatus.WAITING ->
                 new TrialEvent(
                         EventWriter.Type.NORMAL,
                         "TrialStarted",
-                        podOf(one) + " gets the lead to try revision " + one.name()
-                                + (one.failures() > 0
+                        podOf(revision) + " gets the lead to try revision " + revision.name()
+                                + (revision.failures() > 0
                                         ? " again, because the previous revision does not serve either"
                                         : ""));
             case RevisionStatus.PASSED ->
                 new TrialEvent(
                         EventWriter.Type.NORMAL,
                         "TrialPassed",
-                        "revision " + one.name() + " has passed, so all its pods may become ready and lead");
+                        "revision " + revision.name() + " has passed, so all its pods may become ready and lead");
             case RevisionStatus.FAILED ->
                 new TrialEvent(
                         EventWriter.Type.WARNING,
                         "TrialFailed",
-                        podOf(one) + " has failed its trial: " + one.message() + ". The roll-out stops"
+                        podOf(revision) + " has failed its trial: " + revision.message() + ". The roll-out stops"
                                 + (hasEstablished ? ", and the previous revision leads again" : "")
                                 + ". Delete the pod to try again, or to let a StatefulSet go on");
             case RevisionStatus.UNTRIED ->
-                one.message() == null
+                revision.message() == null
                         ? null
-                        : new TrialEvent(EventWriter.Type.WARNING, "TrialInterrupted", interruption(one));
+                        : new TrialEvent(EventWriter.Type.WARNING, "TrialInterrupted", interruption(revision));
             default -> null;
         };
     }
@@ -57,11 +58,11 @@ public record TrialEvent(EventWriter.Type type, String reason, String message) {
                 "the lead moves to " + transferee.name() + ", because " + leader.name() + " stays unready");
     }
 
-    public static String interruption(RevisionStatus one) {
-        return "the trial of revision " + one.name() + " will be repeated: " + one.message();
+    public static String interruption(RevisionStatus revision) {
+        return "the trial of revision " + revision.name() + " will be repeated: " + revision.message();
     }
 
-    public static String podOf(RevisionStatus one) {
-        return one.pod() == null ? one.name() : one.pod().name();
+    public static String podOf(RevisionStatus revision) {
+        return revision.pod() == null ? revision.name() : revision.pod().name();
     }
 }

@@ -76,7 +76,7 @@ public record TrialTask(
     }
 
     private static boolean isDeleted(PodInfo pod) {
-        return pod.terminating()
+        return pod.status().terminating()
                 && pod.lead().trial().filter(trial -> !trial.isEvicted()).isPresent();
     }
 

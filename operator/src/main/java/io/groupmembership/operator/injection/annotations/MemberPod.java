@@ -1,11 +1,11 @@
 package io.groupmembership.operator.injection.annotations;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.groupmembership.crds.ApiGroup;
-import io.groupmembership.operator.injection.whileleader.PreStopHookRewrite;
-import io.groupmembership.operator.injection.whileleader.ProbeRewrite;
+import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.protocol.LeadPriority;
 import io.groupmembership.protocol.PodRun;
@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,8 @@ public final class MemberPod {
     public static final String SERVER_VARIABLE = "GM_SERVER";
     public static final String WHILE_LEADER_VARIABLE = "GM_WHILE_LEADER";
     static final String CHECK_VARIABLE = "GM_CHECK";
+    public static final String PROBES_VARIABLE = "GM_FORWARD_PROBES";
+    public static final String HOOKS_VARIABLE = "GM_FORWARD_HOOKS";
 
     private MemberPod() {}
 
@@ -115,12 +118,12 @@ public final class MemberPod {
 
     /** Whether the sidecar of an injected pod checks the application. */
     public static boolean isChecked(Pod pod) {
-        return sidecarHas(pod, CHECK_VARIABLE) || sidecarHas(pod, ProbeRewrite.VARIABLE);
+        return sidecarHas(pod, CHECK_VARIABLE) || sidecarHas(pod, PROBES_VARIABLE);
     }
 
     /** Whether its launcher runs a preStop hook before it stops the command. */
     public static boolean hasHook(Pod pod) {
-        return sidecarHas(pod, PreStopHookRewrite.VARIABLE);
+        return sidecarHas(pod, HOOKS_VARIABLE);
     }
 
     private static boolean sidecarHas(Pod pod, String variable) {
@@ -204,5 +207,23 @@ public final class MemberPod {
 
     private static Map<String, String> orEmpty(@Nullable Map<String, String> map) {
         return map == null ? Map.of() : map;
+    }
+
+    /** These values must be exact, without spaces, because nodes and the operator read them unchanged. */
+    public static void requireOneOf(Map<String, String> annotations, String key, List<String> words)
+            throws AdmissionDeniedException {
+        String text = annotations.get(key);
+        if (text != null && !words.contains(text)) {
+            throw new AdmissionDeniedException(
+                    Reason.INVALID_ANNOTATION,
+                    "annotation " + key + " must be " + String.join(" or ", words) + ", not "
+                            + AdmissionDenial.quoted(text));
+        }
+    }
+
+    public static Stream<ContainerPort> ports(Container container) {
+        return container.getPorts() == null
+                ? Stream.of()
+                : container.getPorts().stream().filter(port -> port.getContainerPort() != null);
     }
 }

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
-import io.groupmembership.operator.injection.sidecar.MemberOptions;
 import io.groupmembership.protocol.lease.StopSignal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -67,7 +66,7 @@ public final class StopAnnotations {
                             .orElseThrow(() -> invalid(SIGNAL, StopSignal.NAMES, signal))
                             .name());
         }
-        MemberOptions.requireOneOf(annotations, TARGET, List.of("all", "first"));
+        MemberPod.requireOneOf(annotations, TARGET, List.of("all", "first"));
         Optional.ofNullable(annotations.get(TARGET)).ifPresent(target -> settings.put("GM_STOP_TARGET", target));
         grace(pod).ifPresent(time -> settings.put(GRACE_VARIABLE, time));
         if (Stream.concat(

@@ -77,10 +77,10 @@ public record MemberOptions(
         refuseUnknown(annotations);
         checkContainers(pod, annotations.get(MemberPod.CONTAINERS_ANNOTATION));
         checkOnFence(annotations.get(MemberPod.ON_FENCE_ANNOTATION));
-        requireOneOf(annotations, MemberPod.LEAD_ANNOTATION, List.of(PodRun.LEAD_READY));
-        requireOneOf(annotations, MemberPod.DRAIN_ANNOTATION, List.of("true", "false"));
-        requireOneOf(annotations, MemberPod.PASS_THROUGH_ANNOTATION, List.of("true", "false"));
-        requireOneOf(annotations, MemberPod.RUN_ANNOTATION, List.of(WhileLeaderOptions.VALUE));
+        MemberPod.requireOneOf(annotations, MemberPod.LEAD_ANNOTATION, List.of(PodRun.LEAD_READY));
+        MemberPod.requireOneOf(annotations, MemberPod.DRAIN_ANNOTATION, List.of("true", "false"));
+        MemberPod.requireOneOf(annotations, MemberPod.PASS_THROUGH_ANNOTATION, List.of("true", "false"));
+        MemberPod.requireOneOf(annotations, MemberPod.RUN_ANNOTATION, List.of(WhileLeaderOptions.VALUE));
         return new MemberOptions(
                 cluster(pod),
                 readEnum(MemberPod.STARTUP_ANNOTATION, annotations, Startup.values()),
@@ -161,18 +161,6 @@ public record MemberOptions(
                 Reason.INVALID_ANNOTATION,
                 "annotation " + MemberPod.ON_FENCE_ANNOTATION + " must be notify, not " + AdmissionDenial.quoted(text)
                         + instead);
-    }
-
-    /** These values must be exact, without spaces, because nodes and the operator read them unchanged. */
-    public static void requireOneOf(Map<String, String> annotations, String key, List<String> words)
-            throws AdmissionDeniedException {
-        String text = annotations.get(key);
-        if (text != null && !words.contains(text)) {
-            throw new AdmissionDeniedException(
-                    Reason.INVALID_ANNOTATION,
-                    "annotation " + key + " must be " + String.join(" or ", words) + ", not "
-                            + AdmissionDenial.quoted(text));
-        }
     }
 
     private static <E extends Enum<E>> Optional<E> readEnum(String key, Map<String, String> annotations, E[] values)

@@ -12,7 +12,6 @@ import io.groupmembership.operator.injection.whileleader.LauncherInjection;
 import io.groupmembership.protocol.Names;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What a pod must fulfil to get a sidecar: its label is a valid group name, its network and operating system support
@@ -84,7 +83,7 @@ public final class PodValidator {
                                 + " with the launcher, but the pod has no sidecar: create the pod from its original"
                                 + " template, not from a copy of a pod");
             }
-            Optional<ContainerPort> taken = ports(container)
+            Optional<ContainerPort> taken = MemberPod.ports(container)
                     .filter(port -> ports.takes(port.getContainerPort(), protocol(port)))
                     .findFirst();
             if (taken.isPresent()) {
@@ -96,12 +95,6 @@ public final class PodValidator {
                                 + ports.heartbeat() + "/TCP and " + ports.heartbeat() + "/UDP");
             }
         }
-    }
-
-    public static Stream<ContainerPort> ports(Container container) {
-        return container.getPorts() == null
-                ? Stream.of()
-                : container.getPorts().stream().filter(port -> port.getContainerPort() != null);
     }
 
     private static String protocol(ContainerPort port) {

@@ -10,7 +10,6 @@ import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
 import io.groupmembership.operator.injection.annotations.AdmissionDeniedException;
 import io.groupmembership.operator.injection.annotations.DurationAnnotation;
 import io.groupmembership.operator.injection.annotations.MemberPod;
-import io.groupmembership.operator.injection.sidecar.MemberOptions;
 import io.groupmembership.protocol.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -57,7 +56,7 @@ public record PodTrial(Duration time, Duration timeout) {
      */
     static PodTrial read(Pod pod, Duration delay, Duration startTime) throws AdmissionDeniedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
-        MemberOptions.requireOneOf(annotations, SWITCH_ANNOTATION, List.of("true", "false", WAIT));
+        MemberPod.requireOneOf(annotations, SWITCH_ANNOTATION, List.of("true", "false", WAIT));
         Duration time = DurationAnnotation.read(annotations, TIME_ANNOTATION).orElse(DEFAULT_TIME);
         Duration timeout = DurationAnnotation.read(annotations, LIMIT_ANNOTATION)
                 .orElse(startTime.plus(time).plus(DEFAULT_MARGIN));

@@ -21,7 +21,6 @@ import java.util.TreeMap;
  * @param arguments the launcher's, by container
  */
 public record PreStopHookRewrite(List<ProbeRewrite.OriginalProbe> declared, Map<String, List<String>> arguments) {
-    public static final String VARIABLE = "GM_FORWARD_HOOKS";
     static final PreStopHookRewrite NONE = new PreStopHookRewrite(List.of(), Map.of());
 
     /** The longest grace time, which is what ends a hook. */

@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProbeRewrite(
         List<OriginalProbe> declared, Map<String, Map<String, Probe>> rewritten, Map<String, List<String>> atStart) {
-    public static final String VARIABLE = "GM_FORWARD_PROBES";
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
@@ -125,7 +124,7 @@ public record ProbeRewrite(
 
     /** A probe that was added after the injection. Its target may differ from ours: Istio points it at its proxy. */
     static Optional<String> notForwarded(Pod pod, Container container) {
-        String known = MemberPod.sidecarSetting(pod, VARIABLE).orElse("");
+        String known = MemberPod.sidecarSetting(pod, MemberPod.PROBES_VARIABLE).orElse("");
         Predicate<String> isKnown =
                 kind -> known.contains("{\"container\":\"" + container.getName() + "\",\"kind\":\"" + kind + '"');
         return probes(container).keySet().stream()

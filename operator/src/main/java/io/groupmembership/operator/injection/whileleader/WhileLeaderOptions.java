@@ -79,8 +79,8 @@ public record WhileLeaderOptions(
         settings.putAll(StopAnnotations.settings(pod));
         CheckAnnotations check = CheckAnnotations.read(pod);
         settings.putAll(check.settings());
-        settings.putAll(ProbeRewrite.settings(ProbeRewrite.VARIABLE, probes.declared()));
-        settings.putAll(ProbeRewrite.settings(PreStopHookRewrite.VARIABLE, hooks.declared()));
+        settings.putAll(ProbeRewrite.settings(MemberPod.PROBES_VARIABLE, probes.declared()));
+        settings.putAll(ProbeRewrite.settings(MemberPod.HOOKS_VARIABLE, hooks.declared()));
         // earlier releases refused these pods, so no pod changes its behaviour by an upgrade
         boolean hasTrialByDefault =
                 ProbeRewrite.hasMemberProbes(pod) || annotations.containsKey(MemberPod.COMMAND_ANNOTATION);

@@ -6,7 +6,6 @@ import io.groupmembership.operator.injection.annotations.AdmissionDenial;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
 import io.groupmembership.operator.injection.annotations.AdmissionDeniedException;
 import io.groupmembership.operator.injection.annotations.MemberPod;
-import io.groupmembership.operator.injection.sidecar.PodValidator;
 import io.groupmembership.protocol.PodRun;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +63,7 @@ public final class WhileLeaderValidator {
 
     static boolean usesForwardPort(Pod pod) {
         return Stream.concat(MemberPod.containers(pod).stream(), MemberPod.initContainers(pod).stream())
-                .flatMap(PodValidator::ports)
+                .flatMap(MemberPod::ports)
                 .anyMatch(port -> port.getContainerPort() == MemberPod.FORWARD_PORT);
     }
 

@@ -11,8 +11,8 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.groupmembership.crds.AllowedNamespaces;
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.Security;
+import io.groupmembership.operator.ClusterSpecBuilder;
 import io.groupmembership.operator.settings.DefaultImage;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ class NodeSecurityTest {
                     new LabelSelectorRequirement("old", "DoesNotExist", List.of()))
             .build();
 
-    private static PodSpec pod(GroupMembershipClusterSpec.Builder spec) {
+    private static PodSpec pod(ClusterSpecBuilder spec) {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("shop", "main", spec.build());
         return new NodeManifests(cluster, new DefaultImage("image"), false)
                 .statefulSet(3)
@@ -44,7 +44,7 @@ class NodeSecurityTest {
 
     @Test
     void byDefaultANodeUsesTlsAndKubernetesAuthentication() {
-        PodSpec pod = pod(GroupMembershipClusterSpec.builder());
+        PodSpec pod = pod(new ClusterSpecBuilder());
 
         assertThat(settings(pod))
                 .containsEntry("GM_TLS_DIR", "/tls")
@@ -70,7 +70,7 @@ class NodeSecurityTest {
 
     @Test
     void plainTextIsSetExplicitlyAndOpenNodesUseKubernetesOnlyForPods() {
-        PodSpec pod = pod(GroupMembershipClusterSpec.builder()
+        PodSpec pod = pod(new ClusterSpecBuilder()
                 .security(new Security(Security.Transport.PLAIN, Security.Access.OPEN, null, null)));
 
         assertThat(settings(pod))
@@ -90,7 +90,7 @@ class NodeSecurityTest {
 
     @Test
     void aSecretOfSomebodyElseIsMountedInsteadOfOurs() {
-        PodSpec pod = pod(GroupMembershipClusterSpec.builder().security(new Security(null, null, "nodes", "operator")));
+        PodSpec pod = pod(new ClusterSpecBuilder().security(new Security(null, null, "nodes", "operator")));
 
         assertThat(pod.getVolumes())
                 .filteredOn(volume -> volume.getName().equals("tls"))
@@ -101,10 +101,10 @@ class NodeSecurityTest {
 
     @Test
     void allowedNamespacesArePassedAsALabelSelector() {
-        assertThat(settings(pod(GroupMembershipClusterSpec.builder()
+        assertThat(settings(pod(new ClusterSpecBuilder()
                         .allowedNamespaces(new AllowedNamespaces(AllowedNamespaces.From.ALL, null)))))
                 .containsEntry("GM_ALLOWED_NAMESPACES", "");
-        assertThat(settings(pod(GroupMembershipClusterSpec.builder()
+        assertThat(settings(pod(new ClusterSpecBuilder()
                         .allowedNamespaces(new AllowedNamespaces(AllowedNamespaces.From.SELECTOR, SELECTOR)))))
                 .containsEntry("GM_ALLOWED_NAMESPACES", "team=a,tier in (x,y),!old");
     }

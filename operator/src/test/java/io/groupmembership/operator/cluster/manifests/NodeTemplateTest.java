@@ -9,8 +9,8 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.groupmembership.crds.GroupMembershipCluster;
-import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.Scheduling;
+import io.groupmembership.operator.ClusterSpecBuilder;
 import io.groupmembership.operator.settings.DefaultImage;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ class NodeTemplateTest {
             GroupMembershipCluster.of(
                     "shop",
                     "demo",
-                    GroupMembershipClusterSpec.builder()
+                    new ClusterSpecBuilder()
                             .podLabels(Map.of("team", "payments", "app.kubernetes.io/name", "mine"))
                             .serviceLabels(TEAM)
                             .serviceAnnotations(Map.of("example.com/dns", "groups"))

@@ -89,15 +89,14 @@ class ClusterPlanTest {
         void aStatefulSetThatSomebodyDeletedComesBackWithEveryNodeThatMayVote() {
             assertThat(ObservationBuilder.wanting(1)
                             .foundedOn("0a")
-                            .claims(0, 1, 2, 3, 4)
+                            .pvcs(0, 1, 2, 3, 4)
                             .next())
                     .isEqualTo(new RaiseReplicas(5));
         }
 
         @Test
         void claimsWithoutAnIdentitySecretDoNotRaiseTheReplicas() {
-            assertThat(ObservationBuilder.wanting(3).claims(0, 1, 2, 3, 4).next())
-                    .isEqualTo(new RaiseReplicas(3));
+            assertThat(ObservationBuilder.wanting(3).pvcs(0, 1, 2, 3, 4).next()).isEqualTo(new RaiseReplicas(3));
         }
 
         @Test
@@ -249,7 +248,7 @@ class ClusterPlanTest {
             assertThat(ObservationBuilder.wanting(3)
                             .replicas(0)
                             .foundedOn("0a")
-                            .claims(0, 1, 2)
+                            .pvcs(0, 1, 2)
                             .next())
                     .isEqualTo(new RaiseReplicas(3));
         }
@@ -366,7 +365,7 @@ class ClusterPlanTest {
     class ForcedRecovery {
         @Test
         void isWrittenDownForTheSurvivorThatAPersonNames() {
-            assertThat(lostMajority().wishToRecoverFrom("demo-0").next())
+            assertThat(lostMajority().requestRecoveryFrom("demo-0").next())
                     .isEqualTo(new RecordRecovery(ObservationBuilder.peerId("0a"), 1));
         }
 
@@ -379,7 +378,7 @@ class ClusterPlanTest {
                     .running("0a")
                     .withoutVolume(1)
                     .withoutVolume(2);
-            assertThat(observed.wishToRecoverFrom("demo-0").next())
+            assertThat(observed.requestRecoveryFrom("demo-0").next())
                     .isEqualTo(new RecordRecovery(ObservationBuilder.peerId("0a"), 1));
         }
 
@@ -392,7 +391,7 @@ class ClusterPlanTest {
                     .running("0a")
                     .silent(1)
                     .unformed("2x");
-            refuses(observed.wishToRecoverFrom("demo-0").next(), "RecoveryRefused", "volumes of demo-1 may");
+            refuses(observed.requestRecoveryFrom("demo-0").next(), "RecoveryRefused", "volumes of demo-1 may");
         }
 
         @Test
@@ -402,10 +401,10 @@ class ClusterPlanTest {
                     .foundedOn("0a")
                     .configuration("", "0a", "1b", "2c")
                     .running("0a")
-                    .silentAndClaimDeleted(1)
-                    .silentAndClaimDeleted(2);
+                    .silentAndPvcDeleted(1)
+                    .silentAndPvcDeleted(2);
             refuses(
-                    observed.wishToRecoverFrom("demo-0").next(),
+                    observed.requestRecoveryFrom("demo-0").next(),
                     "RecoveryRefused",
                     "volumes of demo-1, demo-2 may",
                     "kubectl delete -n default --wait=false pvc/data-demo-1 pvc/data-demo-2 pod/demo-1 pod/demo-2");
@@ -435,14 +434,18 @@ class ClusterPlanTest {
 
         @Test
         void isRefusedFromANodeThatHasNothing() {
-            refuses(lostMajority().wishToRecoverFrom("demo-1").next(), "RecoveryRefused", "demo-1", "does not answer");
-            refuses(lostMajority().wishToRecoverFrom("demo-9").next(), "RecoveryRefused", "demo-9");
+            refuses(
+                    lostMajority().requestRecoveryFrom("demo-1").next(),
+                    "RecoveryRefused",
+                    "demo-1",
+                    "does not answer");
+            refuses(lostMajority().requestRecoveryFrom("demo-9").next(), "RecoveryRefused", "demo-9");
         }
 
         @Test
         void theSurvivorIsToldOnceItIsWrittenDown() {
             assertThat(lostMajority()
-                            .wishToRecoverFrom("demo-0")
+                            .requestRecoveryFrom("demo-0")
                             .recoveredFrom("0a", 1)
                             .next())
                     .isEqualTo(new Recover("demo-0", ObservationBuilder.peerId("0a"), 1));
@@ -460,7 +463,7 @@ class ClusterPlanTest {
                     ObservationBuilder.wanting(3)
                             .replicas(3)
                             .recoveredFrom("0a", 1)
-                            .wishToRecoverFrom("demo-0")
+                            .requestRecoveryFrom("demo-0")
                             .atEpoch(1)
                             .configuration("", "0a")
                             .running("0a")
@@ -483,7 +486,7 @@ class ClusterPlanTest {
                     .unformed("2x");
             assertThat(recovered.next()).isEqualTo(new Form("demo-1", ObservationBuilder.peerId("1x"), false, 3));
             assertThat(recovered.admissible("1x").admissible("2x").next()).isInstanceOf(Configure.class);
-            assertThat(recovered.wishToRecoverFrom("demo-0").next()).isEqualTo(new ForgetRecovery());
+            assertThat(recovered.requestRecoveryFrom("demo-0").next()).isEqualTo(new ForgetRecovery());
         }
 
         @Test
@@ -501,7 +504,7 @@ class ClusterPlanTest {
 
         @Test
         void aClusterWithAMajorityIsNotRecovered() {
-            assertThat(three(3).wishToRecoverFrom("demo-0").next()).isEqualTo(new ForgetRecovery());
+            assertThat(three(3).requestRecoveryFrom("demo-0").next()).isEqualTo(new ForgetRecovery());
         }
     }
 
@@ -545,15 +548,15 @@ class ClusterPlanTest {
 
         @Test
         void aVolumeThatWasLeftOverIsRefused() {
-            refuses(three(5).claims(0, 1, 2, 3).next(), "StaleVolume", "data-demo-3", "delete it");
+            refuses(three(5).pvcs(0, 1, 2, 3).next(), "StaleVolume", "data-demo-3", "delete it");
         }
 
         @Test
         void aHandMadeClaimIsUsedUnlessItsNodeHasOldData() {
-            assertThat(three(5).handMade(3, 4).next()).isEqualTo(new RaiseReplicas(5));
+            assertThat(three(5).userCreatedPvcs(3, 4).next()).isEqualTo(new RaiseReplicas(5));
 
             ObservationBuilder old = three(5).replicas(5)
-                    .handMade(3, 4)
+                    .userCreatedPvcs(3, 4)
                     .admissible("4e")
                     .configuration("", "0a", "1b", "2c", "3d")
                     .running("3d");
@@ -640,15 +643,15 @@ class ClusterPlanTest {
 
         @Test
         void volumesStayUnlessTheirDeletionIsAskedFor() {
-            assertThat(three(3).claims(3, 4).next()).isEqualTo(new Done());
-            assertThat(three(3).claims(3, 4).deletingVolumes().next()).isEqualTo(new DeleteVolume(4));
+            assertThat(three(3).pvcs(3, 4).next()).isEqualTo(new Done());
+            assertThat(three(3).pvcs(3, 4).deletingVolumes().next()).isEqualTo(new DeleteVolume(4));
         }
 
         @Test
         void smallVolumesGrowOnceNothingElseIsToBeDone() {
             assertThat(three(3).small(1, 2).next()).isEqualTo(new GrowVolume(1));
             assertThat(three(5).small(1, 2).next()).isEqualTo(new RaiseReplicas(5));
-            assertThat(three(3).claims(3).small(3).next()).isEqualTo(new Done());
+            assertThat(three(3).pvcs(3).small(3).next()).isEqualTo(new Done());
         }
 
         @Test
@@ -677,16 +680,16 @@ class ClusterPlanTest {
         @Test
         void aLeaderThatCantSendLargeSnapshotsGivesWayToTheFirstUpgradedNode() {
             ObservationBuilder observed =
-                    three(3).released(true).running("0a", "1b", "2c").outdated(0, 1, 2);
+                    three(3).legacyRelease(true).running("0a", "1b", "2c").outdated(0, 1, 2);
             assertThat(observed.next()).isEqualTo(new RestartPod("demo-0", "its template is outdated"));
 
-            waits(observed.released(false).running("0a").unready(0).next(), "NodesStarting", "demo-0");
+            waits(observed.legacyRelease(false).running("0a").unready(0).next(), "NodesStarting", "demo-0");
             assertThat(observed.running("0a").next()).isEqualTo(new MoveLeadership("demo-1", "demo-0"));
         }
 
         @Test
         void suchALeaderIsReplacedBeforeTheClusterGrows() {
-            ObservationBuilder observed = three(5).released(true).running("0a", "1b", "2c");
+            ObservationBuilder observed = three(5).legacyRelease(true).running("0a", "1b", "2c");
             assertThat(observed.next()).as("without an upgrade").isEqualTo(new RaiseReplicas(5));
 
             assertThat(observed.outdated(0, 1, 2).next())
@@ -717,7 +720,7 @@ class ClusterPlanTest {
                     .replicas(3)
                     .foundedOn("0a")
                     .configuration("1b", "0a", "1b", "2c")
-                    .unheard("2c")
+                    .silentPeers("2c")
                     .running("0a", "1b", "2c");
             waits(observed.outdated(0).next(), "NodesStarting", "demo-2");
             assertThat(observed.outdated(2).unready(2).next()).asString().contains("demo-2");

@@ -1,9 +1,11 @@
 package io.groupmembership.operator.cluster.plan;
 
+import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,15 +29,15 @@ public final class ObservationBuilder {
     private List<String> silent = List.of();
     private List<String> settling = List.of();
     private long epoch;
-    private boolean released;
+    private boolean legacyRelease;
     private @Nullable Integer awaitedPeers;
-    private final Set<Integer> handMade = new HashSet<>();
+    private final Set<Integer> userCreatedPvcs = new HashSet<>();
     private final TreeMap<Integer, NodeObservation> nodes = new TreeMap<>();
-    private final Set<Integer> claims = new HashSet<>();
-    private final Set<Integer> terminatingClaims = new HashSet<>();
+    private final Set<Integer> pvcs = new HashSet<>();
+    private final Set<Integer> terminatingPvcs = new HashSet<>();
     private final Set<Integer> unbound = new HashSet<>();
     private final Set<Integer> small = new HashSet<>();
-    private boolean otherClaims;
+    private boolean pvcTemplateDiffers;
     private boolean startsFromBackup;
     private boolean specApplied = true;
     private boolean wasFormed = true;
@@ -64,7 +66,7 @@ public final class ObservationBuilder {
         return this;
     }
 
-    ObservationBuilder wishToRecoverFrom(String nodeId) {
+    ObservationBuilder requestRecoveryFrom(String nodeId) {
         recoverFrom = Optional.of(nodeId);
         return this;
     }
@@ -76,8 +78,8 @@ public final class ObservationBuilder {
     }
 
     /** Whether the nodes that are added afterwards run fcad2efe. */
-    ObservationBuilder released(boolean value) {
-        released = value;
+    ObservationBuilder legacyRelease(boolean value) {
+        legacyRelease = value;
         return this;
     }
 
@@ -87,22 +89,22 @@ public final class ObservationBuilder {
         return this;
     }
 
-    ObservationBuilder handMade(Integer... ordinals) {
-        handMade.addAll(List.of(ordinals));
-        return claims(ordinals);
+    ObservationBuilder userCreatedPvcs(Integer... ordinals) {
+        userCreatedPvcs.addAll(List.of(ordinals));
+        return pvcs(ordinals);
     }
 
     /** A pod without a volume. */
     ObservationBuilder withoutVolume(int ordinal) {
         node(ordinal, Optional.empty());
-        claims.remove(ordinal);
+        pvcs.remove(ordinal);
         return this;
     }
 
     /** A pod whose node does not answer, and whose claim goes when the pod has gone. */
-    ObservationBuilder silentAndClaimDeleted(int ordinal) {
+    ObservationBuilder silentAndPvcDeleted(int ordinal) {
         withoutVolume(ordinal);
-        terminatingClaims.add(ordinal);
+        terminatingPvcs.add(ordinal);
         return this;
     }
 
@@ -133,8 +135,8 @@ public final class ObservationBuilder {
         return this;
     }
 
-    ObservationBuilder claims(Integer... ordinals) {
-        claims.addAll(List.of(ordinals));
+    ObservationBuilder pvcs(Integer... ordinals) {
+        pvcs.addAll(List.of(ordinals));
         return this;
     }
 
@@ -146,7 +148,7 @@ public final class ObservationBuilder {
     }
 
     /** What a leader that is added afterwards has not heard of. */
-    ObservationBuilder unheard(String... peers) {
+    ObservationBuilder silentPeers(String... peers) {
         this.silent = List.of(peers);
         return this;
     }
@@ -232,7 +234,7 @@ public final class ObservationBuilder {
                 ordinals);
     }
 
-    public ObservationBuilder stuck(String why, Integer... ordinals) {
+    public ObservationBuilder stuck(String reason, Integer... ordinals) {
         return change(
                 node -> new NodeObservation(
                         node.ordinal(),
@@ -240,7 +242,7 @@ public final class ObservationBuilder {
                         false,
                         false,
                         node.outdated(),
-                        Optional.of(why),
+                        Optional.of(reason),
                         Optional.empty(),
                         Optional.empty()),
                 ordinals);
@@ -248,7 +250,7 @@ public final class ObservationBuilder {
 
     /** Claims that never had a volume. */
     public ObservationBuilder unbound(Integer... ordinals) {
-        claims.removeAll(List.of(ordinals));
+        pvcs.removeAll(List.of(ordinals));
         unbound.addAll(List.of(ordinals));
         return this;
     }
@@ -261,7 +263,7 @@ public final class ObservationBuilder {
 
     /** The spec asks for other volumes than the StatefulSet makes. */
     ObservationBuilder wantingOtherVolumes() {
-        otherClaims = true;
+        pvcTemplateDiffers = true;
         return this;
     }
 
@@ -293,7 +295,7 @@ public final class ObservationBuilder {
     }
 
     private ObservationBuilder node(int ordinal, Optional<RaftState> state) {
-        claims.add(ordinal);
+        pvcs.add(ordinal);
         boolean ready = state.isPresent() && state.get().leader() != null;
         nodes.put(
                 ordinal,
@@ -310,7 +312,7 @@ public final class ObservationBuilder {
     }
 
     private RaftState state(String peer, String clusterId, String role, List<String> peers) {
-        boolean takesPart = !peers.isEmpty() && !leader.isEmpty();
+        boolean isActive = !peers.isEmpty() && !leader.isEmpty();
         return new RaftState(
                 clusterId,
                 epoch,
@@ -318,7 +320,7 @@ public final class ObservationBuilder {
                 peerId(peer),
                 role,
                 1,
-                takesPart ? "demo-" + ordinal(leader) : null,
+                isActive ? "demo-" + ordinal(leader) : null,
                 7,
                 7,
                 -1,
@@ -338,7 +340,7 @@ public final class ObservationBuilder {
                 new RaftState.Contents(2, 14, 5),
                 null,
                 settling,
-                released ? null : List.of(),
+                legacyRelease ? null : List.of(),
                 awaitedPeers,
                 null);
     }
@@ -355,9 +357,9 @@ public final class ObservationBuilder {
         return peer.charAt(0) - '0';
     }
 
-    private Set<Integer> perhapsUsed() {
-        Set<Integer> all = new HashSet<>(claims);
-        all.addAll(terminatingClaims);
+    private Set<Integer> possiblyInUse() {
+        Set<Integer> all = new HashSet<>(pvcs);
+        all.addAll(terminatingPvcs);
         return all;
     }
 
@@ -368,21 +370,24 @@ public final class ObservationBuilder {
     public ClusterObservation observation() {
         return new ClusterObservation(
                 new ClusterNames("default", "demo"),
-                wanted,
-                deletesVolumes,
-                startsFromBackup,
+                new ClusterObservation.Desired(wanted, deletesVolumes, startsFromBackup, recoverFrom),
                 specApplied,
                 wasFormed,
-                recoverFrom,
                 identity,
                 hasHeartbeatSecret,
                 replicas,
-                otherClaims,
+                pvcTemplateDiffers,
                 new ArrayList<>(nodes.values()),
-                claims,
-                perhapsUsed(),
-                unbound,
-                small,
-                handMade);
+                Map.of(
+                        VolumeState.HAS_DATA,
+                        pvcs,
+                        VolumeState.POSSIBLY_IN_USE,
+                        possiblyInUse(),
+                        VolumeState.UNBOUND,
+                        unbound,
+                        VolumeState.TOO_SMALL,
+                        small,
+                        VolumeState.USER_CREATED,
+                        userCreatedPvcs));
     }
 }

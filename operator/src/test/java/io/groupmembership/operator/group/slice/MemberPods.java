@@ -57,35 +57,33 @@ final class MemberPods {
                 uid(number),
                 "1",
                 "orders",
-                List.of("10.0." + number / 250 + "." + number % 250, "fd00::" + Integer.toHexString(number + 1)),
-                "Running",
-                true,
-                false,
-                "worker-" + number % 3,
-                "zone-a",
-                "",
-                "",
+                Map.of(),
                 Optional.empty(),
                 new JoinMethod.Sidecar("orders", true, true),
-                List.of("app"),
-                List.of(new ContainerInfo(
-                        "app",
-                        "containerd://" + number,
-                        new ContainerState.Running(),
-                        Optional.empty(),
-                        0,
-                        false,
+                new PodInfo.Location(
                         List.of(
-                                new ContainerInfo.PortInfo("http", httpPort, "TCP"),
-                                new ContainerInfo.PortInfo("dns", 53, "UDP")))),
-                Optional.empty(),
+                                "10.0." + number / 250 + "." + number % 250,
+                                "fd00::" + Integer.toHexString(number + 1)),
+                        "worker-" + number % 3,
+                        "zone-a",
+                        "",
+                        ""),
+                new PodInfo.Status("Running", true, false, false, Optional.empty(), Instant.EPOCH, Optional.empty()),
+                new PodInfo.Containers(
+                        List.of("app"),
+                        List.of(new ContainerInfo(
+                                "app",
+                                "containerd://" + number,
+                                new ContainerState.Running(),
+                                Optional.empty(),
+                                0,
+                                false,
+                                List.of(
+                                        new ContainerInfo.PortInfo("http", httpPort, "TCP"),
+                                        new ContainerInfo.PortInfo("dns", 53, "UDP")))),
+                        Optional.empty()),
                 false,
-                false,
-                PodInfo.LeadInfo.NONE,
-                Optional.empty(),
-                Instant.EPOCH,
-                Optional.empty(),
-                Map.of());
+                PodInfo.LeadInfo.NONE);
     }
 
     static PodInfo with(PodInfo pod, boolean ready, boolean terminating, String phase) {
@@ -95,26 +93,27 @@ final class MemberPods {
                 pod.uid(),
                 pod.resourceVersion(),
                 pod.group(),
-                pod.ips(),
-                phase,
-                ready,
-                terminating,
-                pod.nodeName(),
-                pod.zone(),
-                pod.hostname(),
-                pod.subdomain(),
+                Map.of(),
                 pod.cluster(),
                 pod.joinMethod(),
-                pod.memberContainers(),
-                pod.containers(),
-                Optional.empty(),
+                new PodInfo.Location(
+                        pod.location().ips(),
+                        pod.location().nodeName(),
+                        pod.location().zone(),
+                        pod.location().hostname(),
+                        pod.location().subdomain()),
+                new PodInfo.Status(
+                        phase,
+                        ready,
+                        terminating,
+                        pod.status().drained(),
+                        Optional.empty(),
+                        Instant.EPOCH,
+                        Optional.empty()),
+                new PodInfo.Containers(
+                        pod.containers().memberNames(), pod.containers().all(), Optional.empty()),
                 pod.leadsWhenReady(),
-                pod.drained(),
-                pod.lead(),
-                Optional.empty(),
-                Instant.EPOCH,
-                Optional.empty(),
-                Map.of());
+                pod.lead());
     }
 
     static PodInfo named(PodInfo pod, String namespace, String name, String group, String hostname, String subdomain) {
@@ -124,25 +123,26 @@ final class MemberPods {
                 pod.uid(),
                 pod.resourceVersion(),
                 group,
-                pod.ips(),
-                pod.phase(),
-                pod.ready(),
-                pod.terminating(),
-                pod.nodeName(),
-                pod.zone(),
-                hostname,
-                subdomain,
+                Map.of(),
                 pod.cluster(),
                 pod.joinMethod(),
-                pod.memberContainers(),
-                pod.containers(),
-                Optional.empty(),
+                new PodInfo.Location(
+                        pod.location().ips(),
+                        pod.location().nodeName(),
+                        pod.location().zone(),
+                        hostname,
+                        subdomain),
+                new PodInfo.Status(
+                        pod.status().phase(),
+                        pod.status().ready(),
+                        pod.status().terminating(),
+                        pod.status().drained(),
+                        Optional.empty(),
+                        Instant.EPOCH,
+                        Optional.empty()),
+                new PodInfo.Containers(
+                        pod.containers().memberNames(), pod.containers().all(), Optional.empty()),
                 pod.leadsWhenReady(),
-                pod.drained(),
-                pod.lead(),
-                Optional.empty(),
-                Instant.EPOCH,
-                Optional.empty(),
-                Map.of());
+                pod.lead());
     }
 }

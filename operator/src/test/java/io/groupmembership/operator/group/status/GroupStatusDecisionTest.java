@@ -11,10 +11,11 @@ import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.GroupStatus;
+import io.groupmembership.operator.GroupSpecs;
 import io.groupmembership.operator.group.cache.GroupObject;
+import io.groupmembership.operator.group.cache.NamespaceInfo.NamespaceVerdict;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.GroupSummary;
-import io.groupmembership.operator.group.status.GroupObservation.NamespaceVerdict;
 import io.groupmembership.operator.group.status.GroupObservation.Reachability;
 import io.groupmembership.operator.group.status.GroupStatusDecision.Claim;
 import io.groupmembership.operator.group.status.GroupStatusDecision.Create;
@@ -286,7 +287,7 @@ final class GroupStatusDecisionTest {
 
         group.getMetadata().setLabels(Map.of(ApiGroup.MANAGED_BY_LABEL, "Helm"));
         assertThat(GroupObject.of(group).isAutoCreatedAndUnchanged()).isFalse();
-        assertThat(GroupObject.of(object(GroupSpec.EMPTY.withService("a"), true))
+        assertThat(GroupObject.of(object(GroupSpecs.withServices(GroupSpec.EMPTY, "a", null), true))
                         .isAutoCreatedAndUnchanged())
                 .isFalse();
     }
@@ -492,9 +493,8 @@ final class GroupStatusDecisionTest {
     @Test
     void oneWhoseSpecWasWrittenSinceStays() {
         Group edited = object(
-                GroupSpec.EMPTY
-                        .withClusterRef(new ClusterRef(CLUSTER.name(), CLUSTER.namespace()))
-                        .withMaxMembers(5),
+                GroupSpecs.withMaxMembers(
+                        GroupSpec.EMPTY.withClusterRef(new ClusterRef(CLUSTER.name(), CLUSTER.namespace())), 5),
                 true);
         edited.getMetadata().setGeneration(2L);
         facts.object = Optional.of(GroupObject.of(edited));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.groupmembership.operator.group.cache.NetworkPolicyInfo;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.JoinMethod;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkPolicyDiagnosisTest {
     private static final KubernetesSerialization YAML = new KubernetesSerialization();
-    private static final NetworkPolicyDiagnosis BLOCKAGE =
+    private static final NetworkPolicyDiagnosis DIAGNOSIS =
             new NetworkPolicyDiagnosis(new ClusterKey("gm", "demo"), Map.of("kubernetes.io/metadata.name", "gm"));
     private static final PodInfo POD = new PodInfo(
             "shop",
@@ -29,55 +30,44 @@ class NetworkPolicyDiagnosisTest {
             new UUID(0, 1),
             "1",
             "web",
-            List.of(),
-            "Running",
-            true,
-            false,
-            "",
-            "",
-            "",
-            "",
+            Map.of("app", "web", MemberPod.GROUP_LABEL, "web"),
             Optional.empty(),
             new JoinMethod.Sidecar("web", true, true),
-            List.of(),
-            List.of(),
-            Optional.empty(),
+            new PodInfo.Location(List.of(), "", "", "", ""),
+            new PodInfo.Status("Running", true, false, false, Optional.empty(), Instant.EPOCH, Optional.empty()),
+            new PodInfo.Containers(List.of(), List.of(), Optional.empty()),
             false,
-            false,
-            PodInfo.LeadInfo.NONE,
-            Optional.empty(),
-            Instant.EPOCH,
-            Optional.empty(),
-            Map.of("app", "web", MemberPod.GROUP_LABEL, "web"));
+            PodInfo.LeadInfo.NONE);
 
-    private static NetworkPolicyDiagnosis.NetworkPolicyInfo policy(String manifest) {
-        return NetworkPolicyDiagnosis.NetworkPolicyInfo.of(YAML.unmarshal(manifest, NetworkPolicy.class));
+    private static NetworkPolicyInfo policy(String manifest) {
+        return NetworkPolicyInfo.of(YAML.unmarshal(manifest, NetworkPolicy.class));
     }
 
     @ParameterizedTest
     @CsvSource({"true, podSelector: {}", "false, namespaceSelector: {matchLabels: {team: shop}}"})
     void aPolicyOfTheNodesIsNamed(boolean blocks, String peer) {
-        NetworkPolicyDiagnosis.NetworkPolicyInfo policy = policy(
+        NetworkPolicyInfo policy = policy(
                 "metadata: {namespace: gm, name: own, resourceVersion: '1'}\nspec: {policyTypes: [Ingress], ingress: [{from: [{"
                         + peer + "}]}]}");
 
-        assertThat(BLOCKAGE.atNodes(POD, Map.of("team", "shop"), List.of(policy))
+        assertThat(DIAGNOSIS
+                        .atNodes(POD, Map.of("team", "shop"), List.of(policy))
                         .isPresent())
                 .isEqualTo(blocks);
     }
 
     @Test
     void oneRemedyOpensBothDirections() {
-        List<NetworkPolicyDiagnosis.NetworkPolicyInfo> policies = new ArrayList<>(
+        List<NetworkPolicyInfo> policies = new ArrayList<>(
                 List.of(policy("metadata: {namespace: shop, name: deny}\nspec: {policyTypes: [Ingress, Egress]}")));
-        String message = BLOCKAGE.of(POD, false, true, policies).orElseThrow().message();
+        String message = DIAGNOSIS.of(POD, false, true, policies).orElseThrow().message();
 
         Pattern.compile("echo '([^']*)'")
                 .matcher(message)
                 .results()
                 .forEach(found -> policies.add(policy(found.group(1))));
 
-        assertThat(BLOCKAGE.of(POD, true, true, policies)).isEmpty();
+        assertThat(DIAGNOSIS.of(POD, true, true, policies)).isEmpty();
     }
 
     @ParameterizedTest
@@ -99,22 +89,22 @@ class NetworkPolicyDiagnosisTest {
         true  | Egress  | egress: [{to: [{ipBlock: {cidr: 0.0.0.0/0, except: [10.0.0.0/8]}}]}]
         """)
     void aPolicyThatBlocksIsNamedAndItsRemedyWorks(boolean blocks, String type, String spec) {
-        NetworkPolicyDiagnosis.NetworkPolicyInfo policy =
+        NetworkPolicyInfo policy =
                 policy("metadata: {namespace: shop, name: strict, resourceVersion: '1'}\nspec: {policyTypes: [" + type
                         + "], " + spec + "}");
 
-        Optional<String> message = BLOCKAGE.of(POD, true, true, List.of(policy)).map(finding -> finding.message());
+        Optional<String> message =
+                DIAGNOSIS.of(POD, true, true, List.of(policy)).map(finding -> finding.message());
 
         assertThat(message.isPresent()).isEqualTo(blocks);
-        assertThat(BLOCKAGE.of(POD, false, false, List.of(policy)))
+        assertThat(DIAGNOSIS.of(POD, false, false, List.of(policy)))
                 .as("a pod that works")
                 .isEmpty();
         message.ifPresent(text -> {
             assertThat(text).startsWith("NetworkPolicy strict ");
-            NetworkPolicyDiagnosis.NetworkPolicyInfo remedy =
-                    policy(text.substring(text.indexOf('{'), text.lastIndexOf('}') + 1));
+            NetworkPolicyInfo remedy = policy(text.substring(text.indexOf('{'), text.lastIndexOf('}') + 1));
             assertThat(remedy.spec().getPolicyTypes()).containsExactly(type);
-            assertThat(BLOCKAGE.of(POD, true, true, List.of(policy, remedy))).isEmpty();
+            assertThat(DIAGNOSIS.of(POD, true, true, List.of(policy, remedy))).isEmpty();
         });
     }
 }

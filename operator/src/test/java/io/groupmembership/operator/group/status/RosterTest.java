@@ -37,26 +37,24 @@ final class RosterTest {
                 new UUID(1, number),
                 "1",
                 "orders",
-                List.of("10.0.0." + number),
-                "Running",
-                ready,
-                terminating,
-                "m1",
-                "",
-                "",
-                "",
+                Map.of(),
                 Optional.of(CLUSTER),
                 new JoinMethod.Sidecar("orders", true, true),
-                List.of("app"),
-                List.of(new ContainerInfo("app", "c", state, Optional.of(crash), 4, false, List.of())),
-                Optional.empty(),
+                new PodInfo.Location(List.of("10.0.0." + number), "m1", "", "", ""),
+                new PodInfo.Status(
+                        "Running",
+                        ready,
+                        terminating,
+                        false,
+                        Optional.empty(),
+                        Instant.ofEpochSecond(number),
+                        Optional.empty()),
+                new PodInfo.Containers(
+                        List.of("app"),
+                        List.of(new ContainerInfo("app", "c", state, Optional.of(crash), 4, false, List.of())),
+                        Optional.empty()),
                 false,
-                false,
-                lead,
-                Optional.empty(),
-                Instant.ofEpochSecond(number),
-                Optional.empty(),
-                Map.of());
+                lead);
     }
 
     private static MirroredMember member(int number) {

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.Heartbeat;
+import io.groupmembership.operator.ClusterSpecBuilder;
+import io.groupmembership.operator.GroupSpecs;
 import io.groupmembership.protocol.api.Policy;
 import org.junit.jupiter.api.Test;
 
 final class PolicyDecisionTest {
     private static final GroupMembershipClusterSpec PLAIN = GroupMembershipClusterSpec.EMPTY;
-    private static final GroupMembershipClusterSpec FAST = GroupMembershipClusterSpec.builder()
-            .heartbeat(new Heartbeat(1_000L, 4))
-            .build();
+    private static final GroupMembershipClusterSpec FAST =
+            new ClusterSpecBuilder().heartbeat(new Heartbeat(1_000L, 4)).build();
 
     @Test
     void aGroupWithoutSettingsUsesItsClustersHeartbeat() {
@@ -22,7 +23,8 @@ final class PolicyDecisionTest {
 
     @Test
     void theGroupsSettingsOverrideTheClustersFieldByField() {
-        GroupSpec spec = GroupSpec.EMPTY.withHeartbeat(new Heartbeat(null, 7)).withMaxMembers(12);
+        GroupSpec spec =
+                GroupSpecs.withMaxMembers(GroupSpecs.withHeartbeat(GroupSpec.EMPTY, new Heartbeat(null, 7)), 12);
 
         assertThat(PolicyDecision.wanted(spec, FAST)).isEqualTo(new Policy(1_000L, 7, 12));
     }

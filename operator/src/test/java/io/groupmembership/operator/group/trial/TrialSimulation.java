@@ -121,30 +121,32 @@ class TrialSimulation {
                 uid,
                 "1",
                 "web",
-                List.of(),
-                "Running",
-                true,
-                model.terminating,
-                "",
-                "",
-                "",
-                "",
+                Map.of(),
                 Optional.empty(),
                 new JoinMethod.Sidecar("web", true, true),
-                List.of("app"),
-                List.of(
-                        app,
-                        new ContainerInfo(
-                                "groupmembership",
-                                "containerd://2",
-                                new ContainerState.Running(),
-                                Optional.empty(),
-                                model.sidecarRestarts,
-                                true,
-                                List.of())),
-                Optional.empty(),
+                new PodInfo.Location(List.of(), "", "", "", ""),
+                new PodInfo.Status(
+                        "Running",
+                        true,
+                        model.terminating,
+                        model.isHeld(),
+                        Optional.empty(),
+                        START.plusSeconds(List.copyOf(pods.keySet()).indexOf(model.name)),
+                        Optional.empty()),
+                new PodInfo.Containers(
+                        List.of("app"),
+                        List.of(
+                                app,
+                                new ContainerInfo(
+                                        "groupmembership",
+                                        "containerd://2",
+                                        new ContainerState.Running(),
+                                        Optional.empty(),
+                                        model.sidecarRestarts,
+                                        true,
+                                        List.of())),
+                        Optional.empty()),
                 false,
-                model.isHeld(),
                 new PodInfo.LeadInfo(
                         true,
                         true,
@@ -156,11 +158,7 @@ class TrialSimulation {
                         Duration.ofSeconds(70),
                         model.handsOver,
                         model.hasHook,
-                        ""),
-                Optional.empty(),
-                START.plusSeconds(List.copyOf(pods.keySet()).indexOf(model.name)),
-                Optional.empty(),
-                Map.of());
+                        ""));
         return new LeaderCandidate(
                 pod,
                 Optional.of(new MirroredMember(

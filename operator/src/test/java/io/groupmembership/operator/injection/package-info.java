@@ -1,4 +1,0 @@
-@NullMarked
-package io.groupmembership.operator.injection;
-
-import org.jspecify.annotations.NullMarked;
