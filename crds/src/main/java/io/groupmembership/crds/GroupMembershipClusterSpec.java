@@ -58,7 +58,7 @@ public record GroupMembershipClusterSpec(
             null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
             null);
 
-    /** As in a Service. */
+    /** The type of the Service for clients. */
     public enum ServiceType {
         @JsonProperty("ClusterIP")
         CLUSTER_IP,

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of a cluster each namespace may use. Each limit of a namespace is its own, or else the default, or else there
- * is none.
+ * How much of a cluster each namespace may use. Each limit of a namespace is its own, or else the default, or else
+ * there is none.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -24,9 +24,9 @@ public record NamespaceLimitsSpec(@Nullable Limits defaults, List<OfNamespace> n
     public record OfNamespace(String name, Limits limits) {}
 
     /**
-     * Absent fields set no limit.
+     * A set of limits. Absent fields set no limit.
      *
-     * @param heartbeats of members with three seats, in a second
+     * @param heartbeats how many heartbeats per second the members with three seats may cause
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)

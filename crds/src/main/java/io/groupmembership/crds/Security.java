@@ -39,7 +39,7 @@ public record Security(
         this.certificateNames = certificateNames == null ? List.of() : List.copyOf(certificateNames);
     }
 
-    /** Without more names in the certificate. */
+    /** Creates settings without additional names in the certificate. */
     public Security(
             @Nullable Transport transport,
             @Nullable Access access,

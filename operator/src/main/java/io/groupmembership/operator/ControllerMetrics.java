@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this controller leads, and whether its reconciles succeed. */
+/** Exports whether this controller leads, and how many of its reconciles succeed and fail. */
 final class ControllerMetrics implements Metrics {
     private final MeterRegistry registry;
     private final LongAdder done = new LongAdder();
@@ -21,7 +21,7 @@ final class ControllerMetrics implements Metrics {
         this.registry = registry;
     }
 
-    /** Registered by controllers only: a webhook never leads. */
+    /** Registers the meters. Only controllers call this, because a webhook never leads. */
     void register() {
         Gauge.builder("gm.operator.is.leader", this, metrics -> metrics.leading ? 1 : 0)
                 .description("1 on the operator that leads, 0 on those that stand by")
@@ -37,7 +37,7 @@ final class ControllerMetrics implements Metrics {
                 .register(registry);
     }
 
-    /** Stays true until the process ends. */
+    /** Records that this controller leads, which stays true until the process ends. */
     void onLeadAcquired() {
         leading = true;
     }

@@ -38,7 +38,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Mirrors the groups of each cluster and watches for evidence, from when the cluster is formed until it is deleted. */
+/**
+ * Runs a {@link GroupMirror} and the reporters of pods for each cluster, from when the cluster is formed until it is
+ * deleted.
+ */
 @ApplicationScoped
 class GroupMirrors implements ClusterReconciler.ClusterGroups {
 
@@ -75,7 +78,11 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         this.sweeps = new PeriodicSweeps(kubernetes, settings, events);
     }
 
-    /** @param http the client for the nodes; closed when another cluster gets the same name */
+    /**
+     * The background workers of one cluster.
+     *
+     * @param http the client for the nodes; closed when another cluster gets the same name
+     */
     private record ClusterWorkers(
             HttpClient http,
             AtomicReference<List<URI>> nodes,

@@ -26,7 +26,10 @@ final class OperatorLeaderElection {
     private static final String LEASE = "groupmembership-operator";
     private static final Duration LEASE_DURATION = Duration.ofSeconds(15);
 
-    /** The rest of the lease allows for differences between the clocks of the operators. */
+    /**
+     * How long this operator acts after a renewal. The rest of the lease allows for differences between the clocks of
+     * the operators.
+     */
     private static final Duration LEAD_AFTER_RENEWAL = LEASE_DURATION.minusSeconds(2);
 
     private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
@@ -36,7 +39,7 @@ final class OperatorLeaderElection {
     private final Runnable haltProcess;
     private volatile boolean resigned;
 
-    /** By the wall clock, as the other operators judge the lease. */
+    /** When the lease was last renewed. This is wall-clock time, because the other operators judge the lease by it. */
     private volatile Instant renewedAt = Instant.EPOCH;
 
     /**
@@ -88,7 +91,7 @@ final class OperatorLeaderElection {
         }
     }
 
-    /** On a platform thread, so that busy virtual threads can't delay it. */
+    /** Runs the step on a platform thread, so that busy virtual threads can't delay it. */
     private void runPeriodically(String name, Duration interval, Runnable step) {
         Thread.ofPlatform().name(name).daemon().start(() -> {
             try {

@@ -25,8 +25,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CAs of a cluster for the clients of its nodes: a ConfigMap with the key {@code ca.crt} and the same name in each
- * namespace that has members.
+ * Publishes the CAs of a cluster for the clients of its nodes, in a ConfigMap with the key {@code ca.crt} and the same
+ * name in each namespace that has members.
  */
 final class CaBundlePublisher {
     private static final Logger LOG = Logger.getLogger(CaBundlePublisher.class);
@@ -42,7 +42,9 @@ final class CaBundlePublisher {
     private final String name;
     private final String label;
 
-    /** Writes that failed or were undone, by namespace. These namespaces are skipped, so that none blocks the cluster. */
+    /**
+     * Writes that failed or were undone, by namespace. These namespaces are skipped, so that none blocks the cluster.
+     */
     private final Map<String, Failure> recentFailures = new ConcurrentHashMap<>();
 
     /** Why a ConfigMap with the bundle's name is not written, by namespace, as last read. */
@@ -62,14 +64,17 @@ final class CaBundlePublisher {
         this.label = labelValue(clusterNamespace + "." + cluster);
     }
 
-    /** Two clusters may get the same value, which does no harm: the name of the ConfigMap decides. */
+    /**
+     * Shortens the text to a valid label value. Two clusters may get the same value, which does no harm: the name of
+     * the ConfigMap decides.
+     */
     static String labelValue(String text) {
         return text.substring(0, Math.min(text.length(), LABEL_CHARACTERS)).replaceFirst("[.-]+$", "");
     }
 
     /**
-     * The current copies in these namespaces, and in those where the bundle was published before. Skips namespaces
-     * that have a ConfigMap of their own with that name, or in which a write has failed or was undone in the last minute.
+     * The current copies in these namespaces, and in those where the bundle was published before. Skips namespaces that
+     * have a ConfigMap of their own with that name, or in which a write has failed or was undone in the last minute.
      */
     Copies read(Set<String> namespaces) {
         SequencedMap<String, Optional<ConfigMap>> copies = new TreeMap<>();
@@ -119,7 +124,7 @@ final class CaBundlePublisher {
             this.byNamespace = byNamespace;
         }
 
-        /** One list for each copy; empty if the copy is missing or unreadable. */
+        /** Returns the CAs of each copy. A list is empty if its copy is missing or unreadable. */
         List<List<X509Certificate>> bundles() {
             return byNamespace.values().stream()
                     .map(copy -> copy.map(CaBundlePublisher::certificates).orElse(List.of()))

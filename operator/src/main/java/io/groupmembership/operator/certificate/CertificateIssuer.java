@@ -9,7 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Issues the CA and the certificates of one holder. */
+/** Issues the CA and the certificates of one subject. */
 record CertificateIssuer(CertificateSpec spec) {
     KeyedCertificate issueCa(Instant now) {
         return CertificateAuthority.create(spec.subject().name() + "-ca", spec.authorityLife(), now)

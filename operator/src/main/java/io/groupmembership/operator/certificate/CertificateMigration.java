@@ -6,16 +6,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Which certificates the nodes' pod template has, and the next step towards those in the spec.
+ * The state of a move from the certificates in the nodes' pod template to those in the spec.
  *
  * <p>Invariant: everybody trusts a CA before anybody presents a certificate that it signed. A move to another CA takes
- * three roll-outs. In the first, the nodes begin to trust the old and the new CAs, as the members do. In the second they
- * present the new certificate. After the third they trust only the new CAs.
+ * three roll-outs. In the first, the nodes begin to trust the old and the new CAs, as the members do. In the second
+ * they present the new certificate. After the third they trust only the new CAs.
  *
  * @param source the user's Secrets that nodes and operator present; empty for the operator's own
  * @param overlap present while the nodes trust the same CAs as the members, instead of those next to their certificate
  */
 public record CertificateMigration(Optional<UserSecrets> source, Optional<Overlap> overlap) {
+    /** The names of the user's two Secrets: one for the nodes, and one for the operator. */
     public record UserSecrets(String nodes, String operator) {
         public static Optional<UserSecrets> of(Security security) {
             return security.nodeSecretName() == null || security.operatorSecretName() == null
@@ -25,8 +26,10 @@ public record CertificateMigration(Optional<UserSecrets> source, Optional<Overla
     }
 
     /**
+     * The period in which both the old and the new CAs are trusted.
+     *
      * @param authorities how many CAs all namespaces have had since then. None is dropped during a move
-     * @param trusted whether all nodes and members trust them. Then the way back waits for no node, since one may be
+     * @param trusted whether all nodes and members trust them. If so, a rollback waits for no node, since one may be
      *     broken
      */
     public record Overlap(int authorities, Instant since, boolean trusted) {}
@@ -47,6 +50,8 @@ public record CertificateMigration(Optional<UserSecrets> source, Optional<Overla
     }
 
     /**
+     * Returns the state that the pod template may have next, which is this one if the move must wait.
+     *
      * @param rolledOut whether every node runs the present template, and is ready
      * @param trustWait how long it takes until all members have read new CAs
      */

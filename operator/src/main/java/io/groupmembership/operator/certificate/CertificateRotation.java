@@ -88,7 +88,7 @@ final class CertificateRotation {
         return CONFLICT_RETRY_DELAY;
     }
 
-    /** Says so if several calls in a row have not finished, which is no longer a passing conflict. */
+    /** Returns a message if several calls in a row have not finished, which is too long for a transient conflict. */
     Optional<String> stuckReason() {
         return unfinishedCalls < STUCK_AFTER_CALLS
                 ? Optional.empty()
@@ -96,7 +96,9 @@ final class CertificateRotation {
                         + codec.servingName() + " immutable, or does another program write it?");
     }
 
-    /** Reads a Secret again only if it has changed: checking keys takes far longer than everything else here. */
+    /**
+     * Parses a Secret again only if it has changed, because checking keys takes far longer than everything else here.
+     */
     private static final class ParseCache<T> {
         private Optional<Secret> secret = Optional.empty();
         private ReadResult<T> content = new ReadResult.Absent<>();
@@ -114,7 +116,7 @@ final class CertificateRotation {
     private record Observation(
             TrustStore trust, Optional<Secret> serving, Optional<Secret> authority, CertificateState state) {}
 
-    /** Keep this order: see the class comment. */
+    /** Reads the three objects. The order matters: see the class comment. */
     private Observation observe() {
         TrustStore trustStore = trust.get();
         Optional<Secret> serving = secrets.secret(codec.servingName());

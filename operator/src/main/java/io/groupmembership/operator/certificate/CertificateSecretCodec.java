@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the CA and the certificate are stored in Secrets. The CA's key has its own Secret, which no pod mounts. The other
+ * Converts a CA and a certificate to and from Secrets. The CA's key has its own Secret, which no pod mounts. The other
  * Secret uses the conventional keys: {@code tls.crt}, {@code tls.key}, {@code ca.crt}.
  *
  * @param authorityName the Secret with the CA's key

@@ -23,9 +23,9 @@ record CertificateSpec(Subject subject, Duration authorityLife, CertificateTimes
      * Whom a certificate identifies.
      *
      * @param name its common name, at most 52 characters; the name of its CA adds {@code -ca-} and some digits
-     * @param organization a group of the holder, as Kubernetes reads certificates
+     * @param organization a group of the subject, as Kubernetes reads certificates
      * @param dnsNames the host names of a server; empty for a client
-     * @param client whether the holder also uses it as a client
+     * @param client whether the subject also uses it as a client
      * @param aliases more names and IPv4 addresses of a server. Its own clients work without them, so they can wait
      *     until a new CA is trusted
      */
@@ -45,7 +45,11 @@ record CertificateSpec(Subject subject, Duration authorityLife, CertificateTimes
         }
     }
 
-    /** @param namespace of the webhook */
+    /**
+     * Returns the subject of the webhook's certificate.
+     *
+     * @param namespace of the webhook
+     */
     static Subject webhook(String namespace) {
         return new Subject(
                 "groupmembership-webhook",

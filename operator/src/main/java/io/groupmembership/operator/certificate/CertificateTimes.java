@@ -6,12 +6,12 @@ import java.time.Duration;
  * How long a certificate is valid, and how long changes take to spread. If these waiting times are too short, clients
  * are shown certificates that they can't verify yet.
  *
- * @param life of a certificate; must be more than three times {@code serveWait}, because it is renewed after a third, and
- *     an older CA is dropped after the new certificate has been served for that long
+ * @param life of a certificate; must be more than three times {@code serveWait}, because it is renewed after a third,
+ *     and an older CA is dropped after the new certificate has been served for that long
  * @param trustWait how long it takes until all clients have read a new bundle of CAs: API servers watch the webhook's
  *     configuration, and a kubelet updates mounted files within about two minutes
- * @param serveWait how long it takes until every pod serves the certificate in the Secret: servers read the files every 30
- *     seconds
+ * @param serveWait how long it takes until every pod serves the certificate in the Secret: servers read the files every
+ *     30 seconds
  */
 public record CertificateTimes(Duration life, Duration trustWait, Duration serveWait) {
     /** How much life a CA has left when it is replaced: {@link CertificateSpec#AUTHORITY_LIFE}. */

@@ -4,10 +4,11 @@ import io.groupmembership.certificates.CertificateRequest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The holders of a cluster's certificates, and the Secrets that contain them. */
+/** The subjects of a cluster's certificates, and the Secrets that contain them. */
 record ClusterCertificateSubjects(String namespace, String name) {
     /**
-     * All nodes share one certificate: they have the same role, and a StatefulSet mounts one Secret.
+     * Returns the nodes' subject. All nodes share one certificate: they have the same role, and a StatefulSet mounts
+     * one Secret.
      *
      * @param more the names and addresses in the spec
      */
@@ -25,7 +26,7 @@ record ClusterCertificateSubjects(String namespace, String name) {
         return new CertificateSpec.Subject("operator", CertificateRequest.ADMINISTRATORS, List.of(), true);
     }
 
-    /** For the collector of metrics, such as Prometheus. */
+    /** Returns the subject for a collector of metrics, such as Prometheus. */
     static CertificateSpec.Subject collector() {
         return new CertificateSpec.Subject("metrics", CertificateRequest.METRICS, List.of(), true);
     }

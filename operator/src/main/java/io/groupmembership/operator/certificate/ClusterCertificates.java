@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  * bundle of CAs with which members verify the nodes. If the spec names the user's own Secrets, they are only read, and
  * only the bundle is written.
  *
- * <p>A new CA is in every bundle before it signs anything: see {@link CertificateStep} and {@link CertificateMigration}.
+ * <p>A new CA is in every bundle before it signs anything: see {@link CertificateStep} and
+ * {@link CertificateMigration}.
  */
 public final class ClusterCertificates {
     private static final String SECRET_SUFFIX = "-node-tls";
@@ -55,7 +56,10 @@ public final class ClusterCertificates {
     private List<String> certificateNames = List.of();
     private CertificateRotation rotation;
 
-    /** During a move, the namespaces have more CAs than the rotation knows, so it leaves them alone. */
+    /**
+     * Whether the nodes are moving to other certificates. During a move, the namespaces have more CAs than the rotation
+     * knows, so it leaves them alone.
+     */
     private boolean migrating;
 
     /**
@@ -134,6 +138,8 @@ public final class ClusterCertificates {
     }
 
     /**
+     * The result of one reconcile of the certificates.
+     *
      * @param credentials empty until the certificates are issued
      * @param fault what is wrong with the user's Secrets that the nodes use
      * @param targetFault the same for those in the spec, if the nodes don't use them yet
@@ -150,7 +156,7 @@ public final class ClusterCertificates {
             List<String> unpublished,
             Optional<Finding> overdue,
             Duration requeueAfter) {
-        /** Of a cluster without certificates. */
+        /** The outcome for a cluster without TLS. */
         public static final Outcome NONE = new Outcome(
                 Optional.empty(),
                 Optional.empty(),

@@ -9,7 +9,10 @@ final class ConditionalWrite {
 
     private ConditionalWrite() {}
 
-    /** False if the object has changed or exists already (409), the patch's test failed (422), or it is gone (404). */
+    /**
+     * Runs the write. Returns false if the object has changed or exists already (409), the patch's test failed (422),
+     * or it is gone (404).
+     */
     static boolean tryWrite(Runnable write) {
         try {
             write.run();

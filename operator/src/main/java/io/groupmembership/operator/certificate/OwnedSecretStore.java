@@ -8,7 +8,7 @@ import io.groupmembership.operator.kubernetes.OwnershipGuard;
 import java.util.Optional;
 
 /**
- * Secrets that are deleted with their owner.
+ * Reads and writes Secrets that are deleted with their owner.
  *
  * @param template their namespace, labels and owner
  */

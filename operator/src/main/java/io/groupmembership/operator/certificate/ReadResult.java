@@ -2,7 +2,7 @@ package io.groupmembership.operator.certificate;
 
 import java.util.Optional;
 
-/** The state of an object that should exist. */
+/** The result of reading an object that should exist: it is absent, unreadable or present. */
 sealed interface ReadResult<T> {
     record Absent<T>() implements ReadResult<T> {}
 

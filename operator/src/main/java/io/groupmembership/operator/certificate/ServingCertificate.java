@@ -29,7 +29,7 @@ record ServingCertificate(KeyedCertificate certificate, List<X509Certificate> bu
         }
     }
 
-    /** Whether clients that trust these CAs accept the certificate now, for all names of its holder. */
+    /** Whether clients that trust these CAs accept the certificate now, for all names of its subject. */
     boolean isAccepted(List<X509Certificate> trusted, CertificateSpec.Subject subject, Instant now) {
         X509Certificate leaf = certificate.certificate();
         return !now.isBefore(leaf.getNotBefore().toInstant())
@@ -43,7 +43,7 @@ record ServingCertificate(KeyedCertificate certificate, List<X509Certificate> bu
                 && now.isBefore(certificate.getNotAfter().toInstant());
     }
 
-    /** Whether the certificate has all names and aliases of its holder, and no others. */
+    /** Whether the certificate has all names and aliases of its subject, and no others. */
     boolean hasHostsOf(CertificateSpec.Subject subject) {
         return hosts(certificate.certificate()).equals(Set.copyOf(subject.hosts()));
     }

@@ -8,7 +8,8 @@ interface WebhookCertificateStore extends SecretStore {
     Optional<MutatingWebhookConfiguration> configuration();
 
     /**
-     * Does nothing and returns false if the configuration has changed since it was read.
+     * Sets the CA bundle of the webhooks. Does nothing and returns false if the configuration has changed since it was
+     * read.
      *
      * @param caBundle in Base64, for every webhook of the configuration
      */

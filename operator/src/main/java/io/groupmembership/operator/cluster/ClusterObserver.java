@@ -86,7 +86,7 @@ final class ClusterObserver {
                     .findFirst();
         }
 
-        /** What the smallest claim of the nodes requests. */
+        /** What the smallest PVC of the nodes requests. */
         Optional<Quantity> smallestPvcSize() {
             return IntStream.range(0, observation.statefulSetReplicas().orElse(0))
                     .mapToObj(ordinal -> pvc(ordinal).flatMap(NodeManifests::size))
@@ -126,7 +126,7 @@ final class ClusterObserver {
         return pods;
     }
 
-    /** Base URLs. */
+    /** Returns the base URLs of the nodes that are ready and not being deleted. */
     static List<URI> readyNodes(Map<String, Pod> pods, NodeHttpClient http) {
         return new TreeMap<>(pods)
                 .values().stream()
@@ -136,7 +136,10 @@ final class ClusterObserver {
                         .toList();
     }
 
-    /** A StatefulSet finds its claims by name, so a claim without our labels may be a node's volume too. */
+    /**
+     * Reads the nodes' PVCs by label and by name. A StatefulSet finds its PVCs by name, so a PVC without our labels may
+     * be a node's volume too.
+     */
     private List<PersistentVolumeClaim> pvcs(ClusterNames names) {
         var inNamespace = kubernetes.persistentVolumeClaims().inNamespace(names.namespace());
         Map<String, PersistentVolumeClaim> pvcs = new TreeMap<>();
@@ -153,8 +156,8 @@ final class ClusterObserver {
     }
 
     /**
-     * Adds the nodes that have no claim but may still run: a pod keeps its volume if somebody forces the claim away. It
-     * may have lost its labels too, so it is read by name.
+     * Adds the nodes that have no PVC but may still run: a pod keeps its volume if somebody forces the PVC away. It may
+     * have lost its labels too, so it is read by name.
      */
     private Set<Integer> possiblyInUse(ClusterNames names, List<NodeObservation> nodes, Set<Integer> withPvc) {
         Set<Integer> used = new HashSet<>(withPvc);
@@ -175,7 +178,10 @@ final class ClusterObserver {
         return used;
     }
 
-    /** By giving a claim the cluster's labels, its creator has asked for the size in the spec. */
+    /**
+     * Whether the operator may resize this PVC. By giving a PVC the cluster's labels, its creator has asked for the
+     * size in the spec.
+     */
     static boolean followsSpec(ClusterNames names, PersistentVolumeClaim pvc) {
         return OwnershipGuard.isOurs(pvc) || hasLabels(names, pvc);
     }
@@ -187,7 +193,11 @@ final class ClusterObserver {
                 .containsAll(names.selector().entrySet());
     }
 
-    /** @param pods read after the StatefulSet */
+    /**
+     * Reads the rest of the cluster's objects, and requests the Raft state of each node.
+     *
+     * @param pods read after the StatefulSet
+     */
     Snapshot observe(
             GroupMembershipCluster cluster,
             NodeManifests manifests,
@@ -256,7 +266,7 @@ final class ClusterObserver {
                 .get());
     }
 
-    /** Excludes pods that have our labels but belong to somebody else. */
+    /** Whether the pod belongs to the cluster's StatefulSet. Other pods may have our labels too. */
     private static boolean isNode(ClusterNames names, Pod pod) {
         return hasLabels(names, pod)
                 && pod.getMetadata().getOwnerReferences().stream()
@@ -279,7 +289,7 @@ final class ClusterObserver {
         return all;
     }
 
-    /** Not 0 if the cluster began from a backup. */
+    /** Returns the first recovery epoch, which is 0 unless the cluster began from a backup. */
     private static long firstEpoch(List<Secret> identities) {
         Map<String, String> data = data(identities.getFirst());
         return data.containsKey("recoveryEpoch") ? Long.parseLong(text(data, "recoveryEpoch")) : 0;

@@ -70,7 +70,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
     private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
-    /** How often a failure that may pass is retried before it is reported. */
+    /** How often a transient failure is retried before it is reported. */
     private static final int RETRIES = 3;
 
     private static final String STEP_FAILED = "StepFailed";
@@ -184,7 +184,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 cluster, snapshot, step, warnings, nodes.certificates().overdue());
     }
 
-    /** A new cluster gets no object until it can get all. */
+    /** Holds back a new cluster if one of its names is taken, so that it gets either all of its objects or none. */
     private Optional<UpdateControl<GroupMembershipCluster>> refuseNew(
             GroupMembershipCluster cluster, NodeManifests manifests) {
         NameConflicts conflicts = observer.nameConflicts(cluster, manifests);
@@ -211,7 +211,10 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         return unfinished.isPresent() ? unfinished.get() : HeartbeatPolicyCheck.run(cluster, snapshot);
     }
 
-    /** Takes the step, unless it needs an object that was refused. Adds the refusals that it does not return. */
+    /**
+     * Applies the cluster's objects, and then takes the step unless it needs an object that Kubernetes has refused.
+     * Refusals that are not returned are added to the warnings.
+     */
     private ClusterStep applyAndExecute(
             ClusterStep step, NodeManifests manifests, ClusterObserver.Snapshot snapshot, List<ClusterWarning> warnings)
             throws InterruptedException {
@@ -252,7 +255,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                         .toList());
     }
 
-    /** Certificates are renewed even while the operator is paused: otherwise the members would be lost. */
+    /** Whether the user has paused the operator. Certificates are still renewed, or the members would be lost. */
     private static boolean isPaused(GroupMembershipCluster cluster) {
         Map<String, String> annotations = cluster.getMetadata().getAnnotations();
         String value = annotations == null ? null : annotations.get(ApiGroup.PAUSED_ANNOTATION);
@@ -278,7 +281,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 withStatus(cluster, unobservedStatus(cluster, Status.UNKNOWN, step)));
     }
 
-    /** No answer has come, or somebody else has changed the object: the next reconcile will probably work. */
+    /** Whether the next reconcile will probably work: there was no response, or somebody else changed the object. */
     private static boolean isTransient(KubernetesClientException failure) {
         return failure.getStatus() == null || failure.getCode() == HttpURLConnection.HTTP_CONFLICT;
     }
@@ -289,7 +292,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 cluster.getStatus(), ready, step, cluster.getMetadata().getGeneration(), clock.instant());
     }
 
-    /** For a cluster that has no objects yet, and gets none. */
+    /** Reports the refusal of a cluster that has no objects yet, and gets none. */
     private UpdateControl<GroupMembershipCluster> refuse(GroupMembershipCluster cluster, ClusterStep.Refuse refusal) {
         reportStep(cluster, refusal);
         return patch(
@@ -302,7 +305,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
                 .rescheduleAfter(IDLE_INTERVAL);
     }
 
-    /** Reports a step that a node refused. A failed step is planned again at the next reconcile. */
+    /** Executes the step, and returns it or the reason why it failed. The next reconcile plans a failed step again. */
     private ClusterStep execute(ClusterStep step, NodeManifests manifests, ClusterObserver.Snapshot snapshot)
             throws InterruptedException {
         try {
@@ -347,7 +350,9 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
         }
     }
 
-    /** During an election, the nodes follow nobody for a moment. That is no reason to warn. */
+    /**
+     * Whether the quorum has been lost so briefly that the nodes may just be electing a leader, which needs no warning.
+     */
     private boolean mayBeAnElection(GroupMembershipCluster cluster, ClusterStep.Wait wait) {
         return wait.reason().equals(ClusterPlan.QUORUM_LOST)
                 && Conditions.find(cluster.getStatus().conditions(), GroupMembershipClusterStatus.QUORUM_LOST)

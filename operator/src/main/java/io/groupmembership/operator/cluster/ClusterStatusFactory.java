@@ -76,8 +76,8 @@ public final class ClusterStatusFactory {
     }
 
     /**
-     * The status after a reconcile that failed before the cluster was observed. The conditions that it would have checked
-     * become unknown, and everything else stays as it was.
+     * The status after a reconcile that failed before the cluster was observed. The conditions that it would have
+     * checked become unknown, and everything else stays as it was.
      *
      * @param ready unknown if there may be nodes
      */
@@ -256,7 +256,7 @@ public final class ClusterStatusFactory {
                 scaling ? StepText.of(step) : "no node is being added, removed or replaced");
     }
 
-    /** Has the reason of the first refusal, and the messages of all. */
+    /** Returns the condition Refused, with the reason of the first refusal and the messages of all. */
     private static Finding refused(ClusterStep step, List<ClusterWarning> warnings) {
         List<ClusterWarning> all = new ArrayList<>(warnings);
         if (step instanceof ClusterStep.Refuse refusal) {

@@ -10,11 +10,13 @@ import io.groupmembership.protocol.api.Policy;
 import java.io.IOException;
 import java.util.Objects;
 
-/** Asks the nodes whether they accept {@code spec.heartbeat}. Only they can tell, because it depends on their settings. */
+/**
+ * Asks the nodes whether they accept {@code spec.heartbeat}. Only they can tell, because it depends on their settings.
+ */
 final class HeartbeatPolicyCheck {
     private HeartbeatPolicyCheck() {}
 
-    /** The last step of a cluster whose nodes run as the spec requests. */
+    /** Returns Done unless the check fails. It runs last, once the nodes run as the spec requests. */
     static ClusterStep run(GroupMembershipCluster cluster, ClusterObserver.Snapshot snapshot)
             throws InterruptedException {
         if (wasAccepted(cluster)) {
@@ -35,7 +37,10 @@ final class HeartbeatPolicyCheck {
         }
     }
 
-    /** The answer changes only with the spec or the nodes, and a change of either ends the condition Ready. */
+    /**
+     * Whether an earlier check still holds. The answer changes only with the spec or the nodes, and a change of either
+     * ends the condition Ready.
+     */
     private static boolean wasAccepted(GroupMembershipCluster cluster) {
         GroupMembershipClusterStatus status = cluster.getStatus();
         return Conditions.holds(status.conditions(), GroupMembershipClusterStatus.READY)

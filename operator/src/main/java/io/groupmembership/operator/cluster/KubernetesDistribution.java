@@ -3,7 +3,7 @@ package io.groupmembership.operator.cluster;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Optional;
 
-/** Differences between Kubernetes distributions. */
+/** Detects the differences between Kubernetes distributions that affect the nodes' pods. */
 final class KubernetesDistribution {
     private static final String OPENSHIFT = "security.openshift.io";
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers what this process has applied, to avoid applying it at each reconcile. An object is applied again if it
- * should be different, if somebody else has changed its generation, and always after {@link #RESYNC_INTERVAL}, which undoes
- * any other changes.
+ * should be different, if somebody else has changed its generation, and always after {@link #RESYNC_INTERVAL}, which
+ * undoes any other changes.
  */
 final class LastAppliedCache {
     static final Duration RESYNC_INTERVAL = Duration.ofMinutes(1);

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Looks for {@link NameConflicts} that are in a cluster's way, which costs a read for each name. It must run before each write.
- * Without a write it only keeps the status current, so a check that has passed holds for a minute.
+ * Looks for {@link NameConflicts} that are in a cluster's way, which costs a read for each name. It must run before
+ * each write. Without a write it only keeps the status current, so a check that has passed holds for a minute.
  */
 final class NameConflictCheck {
     private final ClusterObserver observer;
     private final InstantSource clock;
 
-    /** By the UID of the cluster. */
+    /** When the check last passed, by the UID of the cluster. */
     private final Map<String, Instant> passedAt = new ConcurrentHashMap<>();
 
     NameConflictCheck(ClusterObserver observer, InstantSource clock) {
@@ -31,7 +31,7 @@ final class NameConflictCheck {
         return passed == null || isOld(passed);
     }
 
-    /** Empty if no object is in the way. */
+    /** Runs the check. Returns empty if there is no conflict. */
     Optional<ClusterStep.Refuse> run(GroupMembershipCluster cluster, NodeManifests manifests) {
         passedAt.values().removeIf(this::isOld);
         passedAt.remove(cluster.getMetadata().getUid());

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The existing objects that have the names which a cluster needs. {@link OwnershipGuard} guards each write. This looks at all
- * of them first, so that a cluster that can't be completed gets nothing, and the user learns of every obstacle at once.
+ * The existing objects that have the names which a cluster needs. {@link OwnershipGuard} guards each write. This looks
+ * at all of them first, so that a cluster that can't be completed gets nothing, and the user learns of every obstacle
+ * at once.
  */
 record NameConflicts(GroupMembershipCluster cluster, List<HasMetadata> objects) {
     static final String NAME_TAKEN = "NameTaken";
@@ -31,7 +32,10 @@ record NameConflicts(GroupMembershipCluster cluster, List<HasMetadata> objects) 
                         .toList());
     }
 
-    /** Kubernetes soon deletes the objects of a deleted cluster with the same name, even if they are used again. */
+    /**
+     * Waits if an object belongs to a deleted cluster with the same name. Kubernetes will soon delete such an object,
+     * even if it is used again.
+     */
     Optional<ClusterStep.Wait> awaitFormerCluster() {
         return objects.stream()
                 .filter(this::isOfFormerCluster)
@@ -49,7 +53,7 @@ record NameConflicts(GroupMembershipCluster cluster, List<HasMetadata> objects) 
                         && !owner.getUid().equals(cluster.getMetadata().getUid()));
     }
 
-    /** Empty if no object is in the way. */
+    /** Returns a refusal that lists the objects that are not ours, or empty if there are none. */
     Optional<ClusterStep.Refuse> refusal() {
         List<String> taken = objects.stream()
                 .filter(object -> !OwnershipGuard.isOurs(object) && !isUserProvidedSecret(object))

@@ -55,7 +55,10 @@ public final class NodeConnections {
     /** The client for the nodes, and what is known about the certificates. */
     record ClientAndCertificates(NodeHttpClient http, ClusterCertificates.Outcome certificates) {}
 
-    /** Renews certificates that are due. Whatever fails in that, it returns the client. */
+    /**
+     * Returns the client for the cluster's nodes, and renews certificates that are due. The client is returned even if
+     * the renewal fails.
+     */
     ClientAndCertificates connectAndReconcile(
             GroupMembershipCluster cluster, ObjectMeta owned, CertificateMigration migration) {
         ClusterKey key = ClusterKey.of(cluster);

@@ -54,7 +54,7 @@ final class NodeStartupDiagnosis {
         });
     }
 
-    /** The obstacle of the first node that has one. */
+    /** Returns the explanation for the first node that has one. */
     Optional<String> first(ClusterObserver.Snapshot snapshot) {
         return IntStream.range(0, snapshot.observation().statefulSetReplicas().orElse(0))
                 .boxed()
@@ -108,7 +108,10 @@ final class NodeStartupDiagnosis {
                 .orElse("");
     }
 
-    /** Deleting both objects loses the volume, so only suggest it if the other nodes are a majority. */
+    /**
+     * Reports a machine that does not respond. Deleting the PVC and the pod loses the volume, so that is suggested only
+     * if the other nodes are a majority.
+     */
     private Optional<String> lostMachine(ClusterObservation observed, Pod pod, int ordinal) {
         String machine = pod.getSpec().getNodeName();
         if (machine == null || isUp(machine)) {
@@ -131,14 +134,16 @@ final class NodeStartupDiagnosis {
                 .anyMatch("True"::equals);
     }
 
-    /** The scheduler reports that no machine can run the pod. */
+    /** Returns the condition in which the scheduler reports that no machine can run the pod. */
     static Optional<PodCondition> unscheduled(Pod pod) {
         return pod.getStatus().getConditions().stream()
                 .filter(condition -> NodeObservation.UNSCHEDULABLE.equals(condition.getReason()))
                 .findFirst();
     }
 
-    /** ContainerCreating has no message, but events of the pod explain it. */
+    /**
+     * Returns the message of a waiting container. ContainerCreating has no message, but events of the pod explain it.
+     */
     private static Optional<String> waiting(Pod pod) {
         return waitingStates(pod)
                 .filter(waiting -> waiting.getMessage() != null)

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the nodes of clusters read pods only in namespaces that have members, because anyone who may create pods in the
- * namespace of a cluster can use the service account of its nodes. {@link DeletedClusterSweep} removes the right again.
+ * Creates the RoleBindings that let a cluster's nodes read pods. It does so only in namespaces that have members,
+ * because anyone who may create pods in the namespace of a cluster can use the service account of its nodes.
+ * {@link DeletedClusterSweep} removes the right again.
  */
 public final class PodReaderBindings {
     private static final Logger LOG = LoggerFactory.getLogger(PodReaderBindings.class);
@@ -53,7 +54,7 @@ public final class PodReaderBindings {
         scopes.forEach(this::apply);
     }
 
-    /** The namespaces with members whose pods the nodes of this cluster could not be allowed to read. */
+    /** Returns a warning about the namespaces in which this cluster's binding could not be written. */
     public Optional<ClusterWarning> warning(ClusterKey cluster) {
         return ClusterWarning.of(
                 "PodsNotReadable",

@@ -32,6 +32,7 @@ record SecurityRollout(
     static final String BAD_CERTIFICATE = "BadCertificate";
     private static final String NO_TOKEN = "MembersLackToken";
 
+    /** Returns the security settings that the nodes' pod template may have now. */
     AppliedSecurity next(ClusterObservation observed, Instant now, Duration trustWait) {
         boolean rolledOut = observed.specApplied()
                 && observed.readyVoters() == observed.configuration().size()
@@ -44,7 +45,7 @@ record SecurityRollout(
                 AppliedSecurity.of(spec).open() || staysOpen);
     }
 
-    /** Why no node may be started or restarted: it would not come back. */
+    /** Returns a reason to wait if the certificates are invalid: a node that is restarted would not come back. */
     Optional<ClusterStep.Wait> blocked(ClusterNames names) {
         String workaround = applied.certificates()
                         .source()
@@ -57,7 +58,7 @@ record SecurityRollout(
         return certificates.fault().map(fault -> new ClusterStep.Wait(BAD_CERTIFICATE, fault + workaround));
     }
 
-    /** What remains to be done if the nodes run their template. */
+    /** Returns what is still to be done once all nodes run the present template, or empty if the change is complete. */
     Optional<ClusterStep.Wait> unfinished(Duration trustWait) {
         if (!applied.certificates().equals(CertificateMigration.of(spec))) {
             return certificates

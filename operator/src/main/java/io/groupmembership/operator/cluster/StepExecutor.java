@@ -44,7 +44,7 @@ final class StepExecutor {
 
     private final KubernetesClient kubernetes;
 
-    /** Repeats no refused request: by then, another node may be the right one to restart. */
+    /** This client does not retry a refused eviction, because by then another node may be the right one to restart. */
     private final KubernetesClient withoutRetries;
 
     private final SecureRandom random = new SecureRandom();
@@ -113,7 +113,7 @@ final class StepExecutor {
 
     private static StatefulSet statefulSet(NodeManifests manifests, ClusterObserver.Snapshot snapshot, int replicas) {
         StatefulSet set = manifests.statefulSet(replicas, snapshot.spreadRelaxed());
-        // Kubernetes refuses to change the claims of an existing StatefulSet
+        // Kubernetes refuses to change the PVCs of an existing StatefulSet
         snapshot.statefulSet()
                 .filter(manifests::pvcTemplateDiffers)
                 .ifPresent(actual ->
@@ -138,7 +138,7 @@ final class StepExecutor {
     }
 
     /**
-     * Keeps a claim of the StatefulSet ours after a restore. The label is not in the StatefulSet's template for claims,
+     * Keeps a PVC of the StatefulSet ours after a restore. The label is not in the StatefulSet's template for PVCs,
      * because that can't change, and older operators could not apply theirs after a roll-back.
      */
     private void label(PersistentVolumeClaim pvc) {
@@ -154,6 +154,8 @@ final class StepExecutor {
     }
 
     /**
+     * Makes the one change that the step describes.
+     *
      * @throws NodeAdminClient.NodeRefusedException if a node refuses
      * @throws IOException if a node could not be reached, or its response was lost
      */
@@ -229,7 +231,7 @@ final class StepExecutor {
                         form.minimumPeers()));
     }
 
-    /** Fails if it exists, so that two operators can't both create one. */
+    /** Creates the Secret. This fails if it exists, so that two operators can't both create one. */
     private void createIdentitySecret(ClusterNames names, String name, ClusterIdentity identity) {
         Secret secret = new SecretBuilder()
                 .withNewMetadata()
@@ -254,7 +256,7 @@ final class StepExecutor {
         patch(pvc, Map.of(), Map.of("resources", Map.of("requests", Map.of("storage", size))));
     }
 
-    /** The UID makes it fail for a newer claim with the same name. */
+    /** Patches a PVC. The patch names the UID, so it fails for a newer PVC with the same name. */
     private void patch(PersistentVolumeClaim pvc, Map<String, String> labels, Map<String, ?> spec) {
         Map<String, ?> patch =
                 Map.of("metadata", Map.of("uid", pvc.getMetadata().getUid(), "labels", labels), "spec", spec);
@@ -268,7 +270,10 @@ final class StepExecutor {
     /** The nodes' disruption budget does not allow an eviction now. */
     static final class DisruptionBudgetException extends IOException {}
 
-    /** Spends the same budget as a drain, so the API server lets only one of the two take a node. */
+    /**
+     * Evicts a node's pod. That uses the same disruption budget as {@code kubectl drain}, so the API server lets only
+     * one of the two take a node down.
+     */
     private void evict(Pod pod) throws DisruptionBudgetException {
         Eviction eviction = new EvictionBuilder()
                 .withNewMetadata()

@@ -107,7 +107,7 @@ public final class BodyIdleTimeout<T> implements BodySubscriber<T> {
         return true;
     }
 
-    /** True for the first caller only. The reader gets no bytes after that. */
+    /** Marks the body as ended, and returns true for the first caller only. The reader gets no bytes after that. */
     private synchronized boolean tryEnd() {
         stopTimer();
         boolean first = !ended;

@@ -28,16 +28,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP client that gives up all its connections when one falls silent: a request times out, an answer stops, or a
- * WebSocket answers no pings. The JDK's client would keep an HTTP/2 connection until TCP gives up, after a quarter of an
- * hour, and can't be told to drop it. So this class replaces the whole client. Calls in progress continue on the old
+ * WebSocket answers no pings. The JDK's client would keep an HTTP/2 connection until TCP gives up, after a quarter of
+ * an hour, and can't be told to drop it. So this class replaces the whole client. Calls in progress continue on the old
  * one, because the server may only be slow.
  */
 final class ReconnectingClient extends HttpClient {
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingClient.class);
 
     /**
-     * For requests without a timeout: the watches that Fabric8 opens if it can't get a WebSocket. The API server sends
-     * most of them a bookmark each minute; the others just reconnect.
+     * The idle timeout of requests that have no timeout: the watches that Fabric8 opens if it can't get a WebSocket.
+     * The API server sends most of them a bookmark each minute; the others just reconnect.
      */
     private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(90);
 

@@ -6,7 +6,10 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Remembers the last event of each object. It is only repeated after a while, because events expire soon. */
+/**
+ * Suppresses an event that equals the last one of its object. After a while it is let through again, because Kubernetes
+ * soon deletes events.
+ */
 final class EventDeduplicator {
     static final Duration REPEAT_INTERVAL = Duration.ofMinutes(30);
 

@@ -28,7 +28,7 @@ public final class EventWriter {
     /** Leaves room for the suffix in a name of 253 characters. */
     private static final int NAME_CHARACTERS = 230;
 
-    /** Long enough for a new cluster to start. */
+    /** A wait becomes a warning after this time, which is long enough for a new cluster to start. */
     private static final Duration WARN_AFTER = Duration.ofMinutes(2);
 
     /** The API server accepts microseconds, no more. */

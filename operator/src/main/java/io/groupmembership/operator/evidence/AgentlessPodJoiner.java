@@ -39,8 +39,8 @@ import java.util.stream.Stream;
 
 /**
  * Adds pods that got their label after they were created, and so have no sidecar, as members without an agent. An event
- * of each pod says whether it has joined, or why not. A pod that stays out is tried again when it changes, and otherwise
- * less and less often.
+ * of each pod says whether it has joined, or why not. A pod that stays out is tried again when it changes, and
+ * otherwise less and less often.
  */
 public final class AgentlessPodJoiner {
     private static final int MAX_CONCURRENT = 16;
@@ -149,7 +149,7 @@ public final class AgentlessPodJoiner {
         }
     }
 
-    /** Returns why the pod has not joined. */
+    /** Tries to add the pod. Returns the reason if it has not joined. */
     private Optional<String> add(PodInfo pod, JoinMethod.Operator method, ClusterKey cluster) {
         try {
             if (pod.cluster().isEmpty()) {
@@ -179,7 +179,10 @@ public final class AgentlessPodJoiner {
         }
     }
 
-    /** As the webhook does: the choice must outlast new clusters, and it lets the nodes read pods in this namespace. */
+    /**
+     * Records the cluster in the pod's annotation, as the webhook does. So the choice survives the creation of other
+     * clusters, and the nodes get the right to read pods in this namespace.
+     */
     private void annotate(PodInfo pod, ClusterKey cluster) {
         kubernetes
                 .pods()

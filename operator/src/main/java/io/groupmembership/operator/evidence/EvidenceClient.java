@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reports evidence to the nodes of a cluster. */
+/** Sends the nodes of a cluster the evidence that members have ended, and the pods to add without an agent. */
 final class EvidenceClient {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -31,8 +31,10 @@ final class EvidenceClient {
     }
 
     /**
+     * Reports that the processes of these members have ended.
+     *
      * @return how many memberships have ended, or will end with their leases
-     * @throws IOException if no node has confirmed it; repeating the request does no harm
+     * @throws IOException if no node has confirmed it; retrying the request does no harm
      */
     int report(GroupKey group, List<EvidenceDecision.Termination> ended) throws IOException, InterruptedException {
         int removed = post(group, "/evidence", withLookup(ended, PodLookup.NONE));

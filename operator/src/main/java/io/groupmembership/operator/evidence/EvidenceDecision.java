@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * does a kubelet that does not know what happened to a container ({@value #UNKNOWN}).
  *
  * <p>A pod that is being deleted ends its containers on purpose. Its sidecar then ends the membership, so nothing is
- * reported until all containers have ended, including the sidecar: it may have been killed before it said goodbye.
+ * reported until all containers have ended, including the sidecar: it may have been killed before it could leave.
  */
 final class EvidenceDecision {
     static final String UNKNOWN = "ContainerStatusUnknown";
@@ -50,6 +50,7 @@ final class EvidenceDecision {
      */
     record Termination(String memberId, long incarnation, boolean failed, String detail, PodLookup lookup) {}
 
+    /** Whether a node must read the pod from the API server before it acts on a report. */
     enum PodLookup {
         /** The pod has ended for good; its object may be gone. */
         NONE,
@@ -171,7 +172,7 @@ final class EvidenceDecision {
         return ids.isEmpty() ? Optional.empty() : Optional.of(ids);
     }
 
-    /** Empty unless every container of the witness is known to have ended. */
+    /** Empty unless every container of the observed run is known to have ended. */
     static Optional<Termination> ended(ObservedRun observedRun, PodInfo pod) {
         if (pod.status().terminating() || !observedRun.settled()) {
             return Optional.empty();
@@ -208,8 +209,8 @@ final class EvidenceDecision {
     }
 
     /**
-     * Records that an incarnation was in the view while these containers ran. Without this, the end of the containers could
-     * belong to an earlier incarnation: pods keep their name and UID when their containers are restarted.
+     * Records that an incarnation was in the view while these containers ran. Without this, the end of the containers
+     * could belong to an earlier incarnation: pods keep their name and UID when their containers are restarted.
      *
      * @param containerIds the id of every member container, by name
      * @param sinceNanos when this was first observed

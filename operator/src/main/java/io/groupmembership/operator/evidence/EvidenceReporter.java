@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Watches the pods of one cluster's groups, and tells its nodes which members' processes have ended. Pods that crash
- * together are reported together, and so leave in one view. A failed report is repeated. Processes that ended before
- * the operator started are reported too, because members identify the containers that they belong to.
+ * together are reported together, and so leave in one view. A failed report is retried. Processes that ended before the
+ * operator started are reported too, because members identify the containers that they belong to.
  */
 public final class EvidenceReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EvidenceReporter.class);

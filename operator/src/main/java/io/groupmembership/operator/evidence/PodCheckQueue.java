@@ -95,7 +95,7 @@ final class PodCheckQueue implements AutoCloseable {
         var _ = executor.schedule(() -> changed.addAll(uids), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Repeats a check that failed. */
+    /** Retries a check that failed. */
     void checkAgain(Collection<UUID> uids) {
         checkAgain(uids, RETRY_AFTER);
     }

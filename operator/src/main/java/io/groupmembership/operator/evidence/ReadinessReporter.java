@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the nodes of a cluster which pods are drained or ready to lead, if the nodes' information is out of date. This matters
- * only for drained pods and pods that may lead only while they are ready; all others are always ready to lead.
+ * Tells the nodes of a cluster which pods are drained or ready to lead, if the nodes' information is out of date. This
+ * matters only for drained pods and pods that may lead only while they are ready; all others are always ready to lead.
  *
  * <p>A sidecar with a check reports readiness itself. The sidecar of a terminating pod learns of the end only after the
- * application, and would inherit work until then. So such a pod is marked, which takes its shards, and drained unless it
- * leads: a drain would stop the leader's command without its hook and its grace period.
+ * application, and would inherit work until then. So such a pod is marked, which takes its shards, and drained unless
+ * it leads: a drain would stop the leader's command without its hook and its grace period.
  */
 public final class ReadinessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessReporter.class);
@@ -52,7 +52,10 @@ public final class ReadinessReporter implements AutoCloseable {
      */
     private final Map<UUID, Boolean> drains = new ConcurrentHashMap<>();
 
-    /** The terminating pods that were reported, so that later views cost no request. Only the thread of {@link #changed} uses this. */
+    /**
+     * The terminating pods that were reported, so that later views cost no request. Only the thread of {@link #changed}
+     * uses this.
+     */
     private final Set<UUID> terminating = new HashSet<>();
 
     /**
@@ -112,13 +115,18 @@ public final class ReadinessReporter implements AutoCloseable {
         }
     }
 
-    /** A pod without an agent gets no work anyway. */
+    /**
+     * Whether the nodes must still be told that this pod is terminating. A pod without an agent gets no work anyway.
+     */
     private boolean needsReportOfEnd(GroupKey group, MirroredMember member, PodInfo pod) {
         boolean isSettled = member.isDrained() || (mirror.leads(group, member) && mayKeepLead(member, pod));
         return !(pod.joinMethod() instanceof JoinMethod.Operator) && !(isSettled && terminating.contains(pod.uid()));
     }
 
-    /** A release that has never worked does not hold up its own rollback. */
+    /**
+     * Whether a terminating leader may lead until it ends. A release that has never worked may not, so that it does not
+     * delay its own rollback.
+     */
     private static boolean mayKeepLead(MirroredMember member, PodInfo pod) {
         return !pod.status().drained()
                 && (member.isReady()
@@ -128,7 +136,10 @@ public final class ReadinessReporter implements AutoCloseable {
                                 .isEmpty());
     }
 
-    /** The nodes say who leads. A pod that gains the lead after their answer was already terminating, and loses it again. */
+    /**
+     * Marks a member as terminating, and drains it unless it keeps the lead. The nodes say who leads. A pod that gains
+     * the lead after their answer was already terminating, and loses it again.
+     */
     private void reportEnd(GroupKey group, MirroredMember member, PodInfo pod)
             throws IOException, InterruptedException {
         Optional<View> view = mirror.latestViewOf(group, pod.uid());
@@ -169,7 +180,10 @@ public final class ReadinessReporter implements AutoCloseable {
         drains.put(pod.uid(), ours && pod.status().drained());
     }
 
-    /** Whether an earlier operator did it. Only the annotation makes a pod without a check or {@code lead: ready} not ready. */
+    /**
+     * Whether an earlier operator drained the member because of the annotation. Only the annotation makes a pod without
+     * a check or {@code lead: ready} not ready.
+     */
     private static boolean wasDrainedByAnnotation(MirroredMember member, PodInfo pod) {
         return pod.status().drained()
                 || (member.isDrained()
@@ -178,7 +192,10 @@ public final class ReadinessReporter implements AutoCloseable {
                         && !pod.lead().checked());
     }
 
-    /** Returns the status. The incarnation may have left in the meantime: then there is nothing to report. */
+    /**
+     * Sets these fields of the member, and returns the HTTP status. The incarnation may have left in the meantime: then
+     * there is nothing to report.
+     */
     private int updateMember(GroupKey group, MirroredMember member, Map<String, ?> fields)
             throws IOException, InterruptedException {
         String path = "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + "/members/"

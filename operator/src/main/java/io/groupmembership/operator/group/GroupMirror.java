@@ -252,7 +252,9 @@ public final class GroupMirror implements AutoCloseable {
         return follower.read(groups -> groups.isComplete() ? Optional.of(groups.counts()) : Optional.empty());
     }
 
-    /** Asks the nodes, because a group can have shards that its object does not name. */
+    /**
+     * Whether the group has shards. This asks the nodes, because a group can have shards that its object does not name.
+     */
     public boolean hasShards(GroupKey group) throws IOException, InterruptedException {
         return api.hasShards(group);
     }

@@ -18,7 +18,8 @@ import java.util.Set;
 /**
  * Decides what to do with a {@code Group} object whose cluster does not exist. Automatically created objects are
  * deleted once they have no pods. The others stay and report it in their status, because a user may create a group
- * before its cluster. Their claim ends, so that another cluster can take them, and so does all that the nodes had said.
+ * before its cluster. Their claim ends, so that another cluster can take them, and all that the nodes had reported is
+ * cleared from their status.
  */
 sealed interface OrphanedGroupDecision {
     String CLUSTER_NOT_FOUND = "ClusterNotFound";
@@ -74,7 +75,9 @@ sealed interface OrphanedGroupDecision {
                         .build());
     }
 
-    /** If the cluster is back, the group waits for a claim like a new one. Only the message still names that cluster. */
+    /**
+     * If the cluster is back, the group waits for a claim like a new one. Only the message still names that cluster.
+     */
     private static OrphanedGroupDecision withoutClaim(GroupObject object, long pods, Set<ClusterKey> existing) {
         String message = String.valueOf(object.status().message());
         return existing.stream().anyMatch(cluster -> message.startsWith(missing(cluster)))

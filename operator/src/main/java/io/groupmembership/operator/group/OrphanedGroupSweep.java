@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * Cleans up after deleted clusters, even if they were deleted while no operator was running. {@link OrphanedGroupDecision}
- * handles their groups. Their slices are deleted, because nobody would update the endpoints any more. This needs no
- * finalizer.
+ * Cleans up after deleted clusters, even if they were deleted while no operator was running.
+ * {@link OrphanedGroupDecision} handles their groups. Their slices are deleted, because nobody would update the
+ * endpoints any more. This needs no finalizer.
  */
 public final class OrphanedGroupSweep {
     private static final Logger LOG = Logger.getLogger(OrphanedGroupSweep.class);
@@ -74,7 +74,10 @@ public final class OrphanedGroupSweep {
         }
     }
 
-    /** Ignores Services that a group of another cluster names now: that cluster takes care of them. */
+    /**
+     * Finds the slices of deleted clusters. Ignores Services that a group of another cluster names now: that cluster
+     * takes care of them.
+     */
     private List<SliceInfo> orphans(Set<ClusterKey> existing) {
         Set<String> names = existing.stream().map(ClusterKey::toString).collect(Collectors.toSet());
         return cache.slices()

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * less than 1 KB. The informer's own store is the map of these records. If it must return an object, it returns a stub
  * with the object's name and version.
  *
- * <p>The map never goes back in time: it contains the operator's own writes at once ({@link #recordWrite}), and ignores older
- * events.
+ * <p>The map never goes back in time: it contains the operator's own writes at once ({@link #recordWrite}), and ignores
+ * older events.
  *
  * @param <T> the kind
  * @param <V> the record
@@ -237,9 +237,9 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
     }
 
     /**
-     * Decides which of two states of an object is newer. Resource versions are increasing decimal numbers (Kubernetes 1.35,
-     * "comparable resource versions"; with etcd they always were). Anything else counts as newer, so that the order of
-     * arrival decides.
+     * Decides which of two states of an object is newer. Resource versions are increasing decimal numbers (Kubernetes
+     * 1.35, "comparable resource versions"; with etcd they always were). Anything else counts as newer, so that the
+     * order of arrival decides.
      */
     static final class ResourceVersions {
         private ResourceVersions() {}

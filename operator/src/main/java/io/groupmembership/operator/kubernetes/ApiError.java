@@ -2,7 +2,7 @@ package io.groupmembership.operator.kubernetes;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
-/** Words for a failed request to the API server. */
+/** Describes a failed request to the API server. */
 public final class ApiError {
     private ApiError() {}
 

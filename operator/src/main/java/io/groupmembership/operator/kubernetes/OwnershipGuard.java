@@ -30,7 +30,7 @@ public final class OwnershipGuard {
     /** Takes the place of the usual label on EndpointSlices. */
     public static final String SLICE_LABEL = "endpointslice.kubernetes.io/managed-by";
 
-    /** The field managers under which Kubernetes creates the claims of a StatefulSet: the names of its programs. */
+    /** The field managers under which Kubernetes creates the PVCs of a StatefulSet: the names of its programs. */
     private static final Set<String> STATEFUL_SET_CONTROLLERS =
             Set.of("kube-controller-manager", "k3s", "kubelite", "microshift");
 
@@ -40,7 +40,9 @@ public final class OwnershipGuard {
      */
     private static final String ABSENT = "1";
 
-    /** Controllers write the status of some objects many times a second. */
+    /**
+     * How often an apply is tried after conflicts. Controllers write the status of some objects many times a second.
+     */
     private static final int MAX_ATTEMPTS = 3;
 
     private OwnershipGuard() {}
@@ -60,7 +62,10 @@ public final class OwnershipGuard {
         return has(object.getMetadata().getLabels(), ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR);
     }
 
-    /** A StatefulSet gives its claims only the labels of its selector, which a hand-made claim may have too. */
+    /**
+     * Whether the nodes' StatefulSet created this PVC. A StatefulSet gives its PVCs only the labels of its selector,
+     * which a user-created PVC may have too.
+     */
     private static boolean isOfNodes(PersistentVolumeClaim pvc) {
         return has(pvc.getMetadata().getLabels(), "app.kubernetes.io/name", "groupmembership-node")
                 && pvc.getMetadata().getManagedFields().stream()
@@ -68,7 +73,7 @@ public final class OwnershipGuard {
                         .filter(fields -> fields.getFieldsV1() != null)
                         .map(fields ->
                                 fields.getFieldsV1().getAdditionalProperties().get("f:spec"))
-                        // the same program binds claims, but only their creator sets the access modes
+                        // the same program binds PVCs, but only their creator sets the access modes
                         .anyMatch(spec -> spec instanceof Map<?, ?> set && set.containsKey("f:accessModes"));
     }
 
@@ -83,7 +88,7 @@ public final class OwnershipGuard {
         return map != null && value.equals(map.get(key));
     }
 
-    /** Creates the object, or makes ours as wanted; returns the result. */
+    /** Creates the object, or updates it if it is ours; returns the result. */
     public static <T extends HasMetadata> T apply(KubernetesClient kubernetes, T wanted) {
         T versioned = kubernetes.getKubernetesSerialization().clone(wanted);
         for (int tries = 1; ; tries++) {
@@ -99,7 +104,11 @@ public final class OwnershipGuard {
         }
     }
 
-    /** @param changed the object as it was read, with changes that don't make it ours */
+    /**
+     * Updates an object if it is ours, and has not changed since it was read.
+     *
+     * @param changed the object as it was read, with changes that don't make it ours
+     */
     public static <T extends HasMetadata> T update(KubernetesClient kubernetes, T changed) {
         return kubernetes
                 .resource(requireOurs(changed))
@@ -107,7 +116,11 @@ public final class OwnershipGuard {
                 .update();
     }
 
-    /** @param seen the object as it was read */
+    /**
+     * Deletes an object if it is ours, and has not changed since it was read.
+     *
+     * @param seen the object as it was read
+     */
     public static void delete(KubernetesClient kubernetes, HasMetadata seen) {
         kubernetes
                 .resource(requireOurs(seen))

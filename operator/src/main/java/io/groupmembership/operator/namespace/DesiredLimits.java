@@ -8,13 +8,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which limits the nodes should have. Those of the resource replace those of gm, but no limits don't. */
+/**
+ * Decides which namespace limits the nodes should have. Limits in the spec replace those that were set with gm. If the
+ * spec has none, those of gm stay.
+ */
 final class DesiredLimits {
     static final NamespaceLimits NONE = new NamespaceLimits(false, Map.of(), Map.of());
 
     private DesiredLimits() {}
 
-    /** In the form in which the nodes report them. */
+    /** Converts the spec's limits to the form in which the nodes report them. */
     static NamespaceLimits of(@Nullable NamespaceLimitsSpec spec) {
         if (spec == null) {
             return NONE;

@@ -15,10 +15,10 @@ import java.util.Map;
 
 /** Reads what namespaces use, and reads and sets their limits. The message of a failure is for people. */
 record NamespaceClient(AnyNodeClient node) {
-    /** Enough for a page of namespaces, and for all limits. */
+    /** The maximum size of a response. It is enough for a page of namespaces, and for all limits. */
     static final int MAX_BYTES = 1024 * 1024;
 
-    /** Ten times as many namespaces as a cluster can have groups. */
+    /** These pages hold ten times as many namespaces as a cluster can have groups. */
     private static final int MAX_PAGES = 100;
 
     private static final String LIMITS = "/v1/limits";

@@ -82,7 +82,9 @@ public final class NamespaceSweep implements AutoCloseable {
         cluster = later;
     }
 
-    /** The conditions of the last sweep. What it found out about other limits does not count. */
+    /**
+     * Returns the conditions of the last sweep. If the spec's limits have changed since, they are reported as pending.
+     */
     public List<Finding> findings() {
         NamespaceLimits wanted = DesiredLimits.of(cluster.getSpec().namespaceLimits());
         Finding pending = limits(Status.UNKNOWN, "Pending", "the limits have not been sent to the nodes yet");
@@ -171,7 +173,9 @@ public final class NamespaceSweep implements AutoCloseable {
         return stray;
     }
 
-    /** The informer may be behind, and people delete data because of this answer. */
+    /**
+     * Reads a namespace from the API server. The informer may be behind, and people delete data because of this answer.
+     */
     private Optional<PodNamespace> fetch(String name) {
         return Optional.ofNullable(kubernetes.namespaces().withName(name).get())
                 .map(Namespace::getMetadata)

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Asks each node of a cluster at most once, because the operator's work queues repeat what has failed. */
+/**
+ * Sends a request to whichever node of a cluster answers. It tries each node at most once, because the operator's work
+ * queues retry what has failed.
+ */
 public final class AnyNodeClient {
     /** A node answers within 5 s, even if only with an error. */
     private static final Duration TIMEOUT_PER_NODE = Duration.ofSeconds(6);
@@ -43,7 +46,9 @@ public final class AnyNodeClient {
         return new HttpClientTransport(http, Optional::empty, maxBytes);
     }
 
-    /** @throws IOException the last node's failure, if none has answered; a node may still have carried out the request */
+    /**
+     * @throws IOException the last node's failure, if none has answered; a node may still have carried out the request
+     */
     public <T> T send(Request request, NodeCalls.Reader<T> reader) throws IOException, InterruptedException {
         try {
             return calls.withLimit(TIMEOUT_PER_NODE.multipliedBy(nodes.get().size()))

@@ -22,9 +22,11 @@ import java.util.stream.Collectors;
 /** How a labelled pod becomes a member. Only a pod that had the label when it was created has a sidecar. */
 public sealed interface JoinMethod {
     /**
+     * The pod's sidecar joins by itself.
+     *
      * @param group the one that the sidecar joins, whatever the label says now
      * @param tls whether it calls the nodes over TLS
-     * @param token whether it can say who it is
+     * @param token whether it has a service account token to authenticate with
      */
     record Sidecar(String group, boolean tls, boolean token) implements JoinMethod {}
 
@@ -50,7 +52,11 @@ public sealed interface JoinMethod {
         }
     }
 
-    /** @param reason a phrase */
+    /**
+     * The pod can't become a member.
+     *
+     * @param reason a phrase
+     */
     record None(String reason) implements JoinMethod, Choice {}
 
     /** The result of choosing a cluster. */

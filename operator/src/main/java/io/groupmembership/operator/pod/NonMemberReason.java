@@ -62,7 +62,9 @@ public record NonMemberReason(String reason, String message) {
                 : Optional.empty();
     }
 
-    /** The sidecar comes first, because the other containers wait for it. */
+    /**
+     * Explains why the pod's containers don't run. The sidecar is checked before the application, which waits for it.
+     */
     private static Optional<NonMemberReason> notRunning(PodInfo pod) {
         if (pod.location().nodeName().isEmpty()) {
             return Optional.of(new NonMemberReason("NotScheduled", "no machine has taken it: see " + describe(pod)));

@@ -82,6 +82,8 @@ public record PodInfo(
     }
 
     /**
+     * The settings and the state of a pod that concern the lead.
+     *
      * @param runsWhileLeader whether its command runs only while it leads
      * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
      * @param label the value of the leader's label
@@ -102,12 +104,14 @@ public record PodInfo(
             boolean handsOverIfUnready,
             boolean hasHook,
             String deletionCost) {
-        /** Shared by most pods. */
+        /** Most pods share this instance, which saves memory. */
         public static final LeadInfo NONE = new LeadInfo(
                 false, false, Optional.empty(), Optional.empty(), false, 0, List.of(), Duration.ZERO, false, false, "");
     }
 
     /**
+     * What a pod shows about the trial of its revision.
+     *
      * @param terms empty if its revision waits until the present one is gone
      * @param state the operator's annotation
      * @param isReady the pod's Ready condition, which includes the sidecar's word that the trial is passed

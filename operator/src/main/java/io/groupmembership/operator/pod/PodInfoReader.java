@@ -84,7 +84,10 @@ final class PodInfoReader {
                 .anyMatch(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()));
     }
 
-    /** A leader on trial must get traffic. Its sidecar knows sooner than the kubelet whether its own probes pass. */
+    /**
+     * Whether a pod with a trial is ready apart from its sidecar. A leader on trial must get traffic. Its sidecar knows
+     * sooner than the kubelet whether its own probes pass.
+     */
     private static boolean isReadyButForTheSidecar(Pod pod, PodStatus status) {
         return (PodTrial.of(pod).isPresent() || PodTrial.isPreview(pod))
                 && !status.getContainerStatuses().isEmpty()

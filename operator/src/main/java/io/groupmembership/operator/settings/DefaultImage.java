@@ -16,7 +16,8 @@ public record DefaultImage(String name, List<String> pullSecrets) {
     }
 
     /**
-     * The images' own name is never pulled unasked, because it is not ours on Docker Hub.
+     * Returns the pull policy. The default name {@code groupmembership/…} is pulled only on request, because that name
+     * is not ours on Docker Hub.
      *
      * @param image as the cluster names it
      */

@@ -28,7 +28,10 @@ public record AppliedSecurity(CertificateMigration certificates, boolean open) {
         return new AppliedSecurity(CertificateMigration.of(spec), spec.accessOrDefault() == Security.Access.OPEN);
     }
 
-    /** A cluster that was never formed has no members, and takes the spec at once. */
+    /**
+     * Reads the settings from the StatefulSet. A cluster that was never formed has no members, and takes the spec at
+     * once.
+     */
     public static AppliedSecurity read(GroupMembershipCluster cluster, Optional<StatefulSet> statefulSet) {
         Security spec = cluster.getSpec().securityOrDefault();
         if (statefulSet.isEmpty() || cluster.getStatus().clusterId() == null || !spec.usesTls()) {
@@ -48,7 +51,7 @@ public record AppliedSecurity(CertificateMigration certificates, boolean open) {
         return new AppliedSecurity(new CertificateMigration(source, overlap), !NodeSecurity.usesKubernetesAuth(pod));
     }
 
-    /** Its template has only the nodes' Secret. */
+    /** Infers the user's Secrets from the pod template of an older operator, which names only the nodes' Secret. */
     private static Optional<UserSecrets> ofOlderOperator(GroupMembershipCluster cluster, PodSpec pod) {
         Optional<UserSecrets> wanted = UserSecrets.of(cluster.getSpec().securityOrDefault());
         String own = ClusterCertificates.nodeSecret(cluster.getMetadata().getName());
@@ -59,7 +62,7 @@ public record AppliedSecurity(CertificateMigration certificates, boolean open) {
                         new UserSecrets(name, wanted.map(UserSecrets::operator).orElse(name)));
     }
 
-    /** For the StatefulSet, whose own annotations restart no pod. */
+    /** Returns the annotations that record this on the StatefulSet. Changing them restarts no pod. */
     Map<String, String> annotations() {
         Map<String, String> annotations = new HashMap<>();
         annotations.put(

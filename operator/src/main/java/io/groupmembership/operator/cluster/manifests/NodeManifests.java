@@ -43,7 +43,6 @@ import io.groupmembership.crds.Scheduling;
 import io.groupmembership.crds.Security;
 import io.groupmembership.crds.Storage;
 import io.groupmembership.operator.certificate.ClusterCertificates;
-import io.groupmembership.operator.cluster.PodReaderBindings;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.settings.DefaultImage;
@@ -58,8 +57,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of a cluster as they should be. The same spec always gives the same objects, so applying them again
- * changes nothing.
+ * Builds the desired Kubernetes objects of a cluster. The same spec always gives the same objects, so applying them
+ * again changes nothing.
  *
  * <p>All pods start at once, and are replaced only when the operator deletes them. The Raft configuration, not the
  * StatefulSet, determines the order in which nodes are added and removed.
@@ -69,10 +68,13 @@ public final class NodeManifests {
     private static final String STORAGE = "storage";
     private static final String CLUSTER_UID = ApiGroup.NAME + "/cluster-uid";
 
-    /** On the StatefulSet: the generation of the cluster that it was made from. */
+    /** This annotation of the StatefulSet holds the generation of the cluster that it was made from. */
     private static final String GENERATION = ApiGroup.NAME + "/cluster-generation";
 
-    /** On the pods, so that a change replaces them: otherwise nobody could tell when all nodes serve the new names. */
+    /**
+     * This annotation is on the pods, so that a change replaces them: otherwise nobody could tell when all nodes serve
+     * the new names.
+     */
     private static final String CERTIFICATE_NAMES = ApiGroup.NAME + "/certificate-names";
 
     private static final long USER = 65_532;
@@ -110,12 +112,15 @@ public final class NodeManifests {
         this.security = new NodeSecurity(cluster.getSpec(), names, applied);
     }
 
-    /** The same objects, with the security that the nodes may have now. */
+    /** Returns a copy that uses the given security settings instead of those in the spec. */
     public NodeManifests with(AppliedSecurity next) {
         return new NodeManifests(cluster, defaultImage, platformAssignsUser, next);
     }
 
-    /** Publishes each node's name as soon as it has an address, because nodes need it before they are ready. */
+    /**
+     * The headless Service. It publishes each node's name as soon as it has an address, because nodes need it before
+     * they are ready.
+     */
     Service nodesService() {
         return new ServiceBuilder()
                 .withMetadata(meta(names.nodesService()))
@@ -208,8 +213,8 @@ public final class NodeManifests {
     }
 
     /**
-     * Lets nodes read the pods of members in the cluster's own namespace. {@link PodReaderBindings} covers other namespaces, whose
-     * objects the cluster can't own.
+     * Lets nodes read the pods of members in the cluster's own namespace. {@code PodReaderBindings} covers other
+     * namespaces, whose objects the cluster can't own.
      */
     RoleBinding podReaderBinding() {
         return new RoleBindingBuilder()
@@ -307,7 +312,7 @@ public final class NodeManifests {
                 .isPresent();
     }
 
-    /** The size that a claim requests. */
+    /** The size that a PVC requests. */
     public static Optional<Quantity> size(PersistentVolumeClaim pvc) {
         return Optional.ofNullable(pvc.getSpec().getResources())
                 .map(resources -> resources.getRequests().get(STORAGE));
@@ -423,7 +428,7 @@ public final class NodeManifests {
         return annotations;
     }
 
-    /** The labels of a person, and the operator's own, which select objects and so take precedence. */
+    /** Merges the user's labels with the operator's, which select objects and so take precedence. */
     private Map<String, String> withOperatorLabels(Map<String, String> labels) {
         Map<String, String> all = new HashMap<>(labels);
         all.putAll(names.labels());

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * The kubelet's probes of a node. They go to its health port, where they don't wait behind clients. Images before 0.4.0
- * have no such port, so an image whose tag does not tell is probed at the clients' port, unless the spec names a port.
+ * have no such port, so an image whose tag does not show its version is probed at the clients' port, unless the spec
+ * names a port.
  *
  * @param clientScheme of the clients' port
  */
@@ -19,10 +20,13 @@ record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
     private static final String SETTING = "GM_HEALTH_PORT";
     private static final String DEFAULT_PORT = "7760";
 
-    /** Only versions that exist: any other may be a user's own tag for an old image. */
+    /**
+     * Matches images that have a health port. It covers only versions that exist, because any other tag may be a user's
+     * own for an old image.
+     */
     private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.4\\.\\d+([-@][^/]*)?");
 
-    /** What the node needs besides the spec's own environment. */
+    /** Returns the variables that the node needs in addition to {@code spec.env}. */
     List<EnvVar> settings() {
         boolean isSet =
                 environment.stream().anyMatch(variable -> variable.getName().equals(SETTING));

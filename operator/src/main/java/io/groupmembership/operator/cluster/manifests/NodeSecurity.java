@@ -23,7 +23,7 @@ import java.util.Optional;
 final class NodeSecurity {
     private static final String TLS = "/tls";
 
-    /** The default path in every pod; here it is mounted explicitly. */
+    /** Where every pod normally has its service account's files. Here they are mounted explicitly. */
     private static final String KUBERNETES = "/var/run/secrets/kubernetes.io/serviceaccount";
 
     private static final int READABLE_BY_THE_GROUP = 0440;

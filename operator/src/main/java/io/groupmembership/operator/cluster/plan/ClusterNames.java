@@ -52,7 +52,10 @@ public record ClusterNames(String namespace, String name) {
         return name + "-node";
     }
 
-    /** The binding belongs to no namespace, so its name includes that of the cluster. */
+    /**
+     * The ClusterRoleBinding that lets nodes authenticate callers. It has no namespace, so its name includes that of
+     * the cluster.
+     */
     public String reviewerBinding() {
         return REVIEWER_ROLE + ":" + namespace + ":" + name;
     }
@@ -66,7 +69,10 @@ public record ClusterNames(String namespace, String name) {
         return POD_READER_ROLE + "." + namespace + "." + name;
     }
 
-    /** Each recovery epoch has its own Secret, which never changes. The first is named as for 0, whatever its epoch. */
+    /**
+     * The Secret with the cluster's identity. Each recovery epoch has its own, which never changes. The first Secret
+     * always has the name for epoch 0, whatever its real epoch.
+     */
     public String identitySecret(long recoveryEpoch) {
         return name + "-identity" + (recoveryEpoch == 0 ? "" : "-" + recoveryEpoch);
     }
@@ -89,7 +95,7 @@ public record ClusterNames(String namespace, String name) {
         return nodeId + "." + nodesService() + "." + namespace + ".svc";
     }
 
-    /** The names at which members call the Service, and at which so many nodes call each other. */
+    /** The names at which members call the Service, and at which the given number of nodes call each other. */
     public List<String> hosts(int nodes) {
         return Stream.concat(
                         Stream.of(clientService() + "." + namespace + ".svc"),
@@ -116,7 +122,7 @@ public record ClusterNames(String namespace, String name) {
         return Map.of("app.kubernetes.io/name", ClusterKey.NODE_APPLICATION, CLUSTER_LABEL, name);
     }
 
-    /** The same as text, which the scale subresource requires. */
+    /** The selector as a string, which the scale subresource requires. */
     public String selectorText() {
         return selector().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())

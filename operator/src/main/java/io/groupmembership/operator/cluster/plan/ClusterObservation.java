@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  * @param identity empty if the cluster was never formed
  * @param hasHeartbeatSecret whether the Secret that protects heartbeats exists
  * @param statefulSetReplicas empty if there is no StatefulSet
- * @param pvcTemplateDiffers whether the StatefulSet creates volumes of another size or class than the spec requests; false
- *     once the status says that the cluster was formed
+ * @param pvcTemplateDiffers whether the StatefulSet creates volumes of another size or class than the spec requests;
+ *     false once the status says that the cluster was formed
  * @param nodes the nodes with existing pods, by ordinal
  * @param volumes for each state, the ordinals of the nodes whose volumes are in it
  */
@@ -71,7 +71,7 @@ public record ClusterObservation(
         return Objects.requireNonNull(volumes.get(state));
     }
 
-    /** The same, if the user had chosen to recover from this node. */
+    /** Returns this observation as it would be if the user had chosen to recover from this node. */
     public ClusterObservation recoveringFrom(String nodeId) {
         return new ClusterObservation(
                 names,

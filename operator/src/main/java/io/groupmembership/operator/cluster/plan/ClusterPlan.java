@@ -28,45 +28,14 @@ import java.util.stream.Stream;
 /**
  * Decides the next step for a cluster only from what it observes, so a restarted operator simply continues.
  *
- * <p>Let C be the Raft configuration, read through the leader, and S the replicas of the StatefulSet. In this order:
+ * <p>{@link #next} tries the rules in order, and the first one that applies decides. So each rule may assume that none
+ * before it applies. "The configuration" is the Raft configuration, read through the leader.
  *
- * <ol>
- *   <li>There is no heartbeat Secret: create one, before any node runs without it.
- *   <li>The cluster was never formed, and the StatefulSet creates other volumes than the spec requests: delete it.
- *   <li>There is no StatefulSet, or somebody scaled it to zero: create it, with a pod for every node that may vote.
- *       First delete our claims that never had a volume, because they may request one that can't exist.
- *   <li>A pod's container does not run, and its template is outdated: recreate the pod.
- *   <li>The cluster was never formed: record the volume of node 0 as its founder, once. Volumes that already belong to
- *       a cluster are not taken over. If the spec asks for a backup, first wait until node 0 has received one.
- *   <li>A recovery is recorded, but the chosen node does not know yet: tell it to continue alone.
- *   <li>Tell nodes with empty volumes which cluster they belong to: the founder founds it, the others wait to be
- *       admitted. If the cluster was formed and every volume is empty, its data is lost: report that, and never found
- *       the cluster again.
- *   <li>A volume of another cluster or recovery epoch: refuse.
- *   <li>C has no active majority: wait. Or, if the user has chosen a node to recover from and every other peer of C is
- *       known to be gone, record that the cluster continues from it. Withdraw the request if it is no longer needed.
- *   <li>C is being changed: wait.
- *   <li>C has the size of the spec, but a node serves nobody because it was formed for a larger one: tell it.
- *   <li>A peer of C has lost its volume, and its node is back as a new peer: remove the old peer.
- *   <li>The leader can't send large snapshots, and its pod is outdated: move leadership to a node that can. If there is
- *       none yet and C is to grow, restart a follower first, unless the majority needs it.
- *   <li>S is too small: increase it, unless we have an old volume at one of the new ordinals.
- *   <li>Nodes wait to be admitted: admit the first of them. If C has three or five nodes, wait until two can be
- *       admitted, so that C does not stay at an even size.
- *   <li>C is too large: move leadership away from the nodes that must go, and remove the one with the highest ordinal.
- *   <li>S is too large: decrease it, and then delete the unused volumes, if requested.
- *   <li>Pods have an outdated template: restart the followers one by one, and the leader last.
- *   <li>A volume is smaller than the spec requests: enlarge it.
- *   <li>The objects were not made from the present spec yet, so pods may be outdated without showing it: wait.
- * </ol>
+ * <p>The configuration changes by one peer at a time, so that the majorities before and after share a node. The nodes
+ * enforce this too, but older ones do not.
  *
- * <p>C changes by one peer at a time, so that the majorities before and after share a node. The nodes enforce this too,
- * but older ones do not.
- *
- * <p>If members have three seats, a node is removed or restarted only once the seats of the previous one have settled.
- *
- * <p>The invariant: no step leaves C without a majority of active peers, or restarts a node that the majority needs.
- * The nodes check this again, and refuse unsafe changes from any caller.
+ * <p>The invariant: no step leaves the configuration without a majority of active peers, or restarts a node that the
+ * majority needs. The nodes check this again, and refuse unsafe changes from any caller.
  *
  * <p>This class is longer than most, because safety depends on the order of the rules, which should be read in one
  * place.
@@ -116,21 +85,30 @@ public final class ClusterPlan {
                 .orElse(new Done());
     }
 
-    /** Empty if the rule does not apply. */
+    /** One rule of the plan. It returns empty if it does not apply. */
     private interface Rule {
         Optional<ClusterStep> apply();
     }
 
+    /** If there is no heartbeat Secret, creates one before any node runs without it. */
     private Optional<ClusterStep> createHeartbeatSecret() {
         return observed.hasHeartbeatSecret() ? Optional.empty() : Optional.of(new DrawHeartbeatSecret());
     }
 
+    /**
+     * If the cluster was never formed and its StatefulSet creates other volumes than the spec requests, deletes the
+     * StatefulSet.
+     */
     private Optional<ClusterStep> replacePvcTemplate() {
         boolean formed =
                 observed.identity().isPresent() || observed.nodes().stream().anyMatch(NodeObservation::isFormed);
         return observed.pvcTemplateDiffers() && !formed ? Optional.of(new DropStatefulSet()) : Optional.empty();
     }
 
+    /**
+     * If there is no StatefulSet, or somebody has scaled it to zero, creates it with a pod for every node that may
+     * vote. It first deletes our PVCs that never had a volume, because they may request one that can't exist.
+     */
     private Optional<ClusterStep> createStatefulSet() {
         if (observed.statefulSetReplicas().orElse(0) > 0) {
             return Optional.empty();
@@ -150,6 +128,18 @@ public final class ClusterPlan {
         return Optional.of(new RaiseReplicas(Math.max(observed.desired().replicas(), volumes)));
     }
 
+    /** If a pod's container does not run and its template is outdated, recreates the pod. */
+    private Optional<ClusterStep> recreateStuckPod() {
+        return observed.nodes().stream()
+                .filter(node -> node.stuckReason().isPresent() && node.outdated() && !node.terminating())
+                .findFirst()
+                .map(node -> new RestartPod(node.nodeId(), node.stuckReason().orElse("")));
+    }
+
+    /**
+     * If the cluster was never formed, records the volume of node 0 as its founder, once. Volumes that already belong
+     * to a cluster are not taken over.
+     */
     private Optional<ClusterStep> recordIdentity() {
         if (observed.identity().isPresent()) {
             return Optional.empty();
@@ -170,7 +160,10 @@ public final class ClusterPlan {
                         "NodesStarting", waitingFor(List.of(observed.names().nodeId(0))))));
     }
 
-    /** An unformed node has a recovery epoch only if it has received a backup. */
+    /**
+     * If the spec requests a backup, waits until node 0 has received one before it becomes the founder. An unformed
+     * node has a recovery epoch only if it has received a backup.
+     */
     private ClusterStep recordFounder(RaftState first) {
         return observed.desired().startsFromBackup() && first.recoveryEpoch() == 0
                 ? new Wait(
@@ -181,6 +174,9 @@ public final class ClusterPlan {
                 : new RecordIdentity(first.peerId(), first.recoveryEpoch());
     }
 
+    /**
+     * If the cluster was formed and every volume is empty, reports that its data is lost, and never founds it again.
+     */
     private Optional<ClusterStep> refuseIfDataLost() {
         boolean allAnswer = IntStream.range(0, replicas())
                 .allMatch(ordinal ->
@@ -199,6 +195,10 @@ public final class ClusterPlan {
         return Optional.empty();
     }
 
+    /**
+     * Tells a node with an empty volume which cluster it belongs to. The founder founds the cluster, and the others
+     * wait to be added.
+     */
     private Optional<ClusterStep> formEmptyNode() {
         for (NodeObservation node : observed.nodes()) {
             if (!node.isUnformed() || node.terminating()) {
@@ -214,14 +214,15 @@ public final class ClusterPlan {
     }
 
     /**
-     * While a cluster is being formed, its nodes serve no clients until all of them have joined; later nodes serve at
-     * once.
+     * Returns how many peers a node waits for. While a cluster is being formed, its nodes serve no clients until all of
+     * them have joined; later nodes serve at once.
      */
     private int minimumPeers() {
         int peers = observed.configuration().size();
         return peers < observed.desired().replicas() ? observed.desired().replicas() : 1;
     }
 
+    /** Refuses to continue if a volume belongs to another cluster or recovery epoch. */
     private Optional<ClusterStep> refuseForeignVolume() {
         return observed.nodes().stream()
                 .filter(NodeObservation::isFormed)
@@ -255,13 +256,11 @@ public final class ClusterPlan {
                 .orElse(false);
     }
 
-    private Optional<ClusterStep> recreateStuckPod() {
-        return observed.nodes().stream()
-                .filter(node -> node.stuckReason().isPresent() && node.outdated() && !node.terminating())
-                .findFirst()
-                .map(node -> new RestartPod(node.nodeId(), node.stuckReason().orElse("")));
-    }
-
+    /**
+     * Waits while the configuration has no active majority, or reports that most volumes are lost. If the user has
+     * chosen a node to recover from and every other peer is known to be gone, records that the cluster continues from
+     * that node.
+     */
     private Optional<ClusterStep> awaitMajorityOrRecover() {
         if (observed.hasMajority() && observed.leader().isPresent()) {
             return Optional.empty();
@@ -299,16 +298,22 @@ public final class ClusterPlan {
                         + " are needed; missing: " + String.join(", ", missing)));
     }
 
+    /** Withdraws the user's request to recover, which is no longer needed now that there is a majority. */
     private Optional<ClusterStep> withdrawRecoveryRequest() {
         return observed.desired().recoverFrom().map(_ -> new ForgetRecovery());
     }
 
+    /** Waits while the configuration is in joint consensus. */
     private Optional<ClusterStep> awaitConfigurationChange() {
         return leaderState().oldPeers().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Wait("ConfigurationChanging", "the Raft configuration is being changed"));
     }
 
+    /**
+     * If the configuration has the size of the spec, but a node serves nobody because it was formed for a larger
+     * cluster, sends it the new size.
+     */
     private Optional<ClusterStep> correctAwaitedPeers() {
         return observed.nodes().stream()
                 .filter(node ->
@@ -328,6 +333,7 @@ public final class ClusterPlan {
                         observed.desired().replicas()));
     }
 
+    /** If a peer has lost its volume and its node is back as a new peer, removes the old peer. */
     private Optional<ClusterStep> removeWipedPeer() {
         for (RaftState.Peer peer : observed.wipedPeers()) {
             Optional<NodeObservation> successor = observed.node(ClusterNames.nodeId(peer.peerId()))
@@ -346,7 +352,11 @@ public final class ClusterPlan {
         return Optional.empty();
     }
 
-    /** Such a leader may run out of heap if a node that is admitted or restarted needs its snapshot. */
+    /**
+     * If the leader can't send large snapshots and its pod is outdated, moves leadership to a node that can. Such a
+     * leader may run out of heap when a node that is added or restarted needs its snapshot. If there is no such node
+     * yet and the cluster is to grow, first restarts a follower, unless the majority needs it.
+     */
     private Optional<ClusterStep> replaceLegacyLeader() {
         String leader = leaderState().nodeId();
         if (observed.node(leader)
@@ -369,6 +379,9 @@ public final class ClusterPlan {
                         : Optional.empty());
     }
 
+    /**
+     * If the StatefulSet has too few replicas, raises them, unless we have an old volume at one of the new ordinals.
+     */
     private Optional<ClusterStep> raiseReplicas() {
         if (observed.desired().replicas() <= replicas()) {
             return Optional.empty();
@@ -376,7 +389,7 @@ public final class ClusterPlan {
         Optional<Integer> leftOver = observed.volumes(VolumeState.HAS_DATA).stream()
                 .filter(ordinal ->
                         ordinal >= replicas() && ordinal < observed.desired().replicas())
-                // a hand-made claim may be new; if it is not, that shows before its node is admitted
+                // a user-created PVC may be new; if it is not, that shows before its node is admitted
                 .filter(ordinal -> !observed.votingOrdinals().contains(ordinal) && mayDeletePvc(ordinal))
                 .min(Integer::compare);
         return Optional.of(leftOver.<ClusterStep>map(ordinal -> new Refuse(
@@ -387,6 +400,10 @@ public final class ClusterPlan {
                 .orElseGet(() -> new RaiseReplicas(observed.desired().replicas())));
     }
 
+    /**
+     * Adds the first waiting node to the configuration. If that has three or five peers, waits until two nodes can be
+     * added, so that it does not stay at an even size.
+     */
     private Optional<ClusterStep> addPeer() {
         List<RaftState.Peer> now = observed.configuration();
         TreeSet<Integer> voting = observed.votingOrdinals();
@@ -427,6 +444,10 @@ public final class ClusterPlan {
         return Optional.of(configure("admit " + next.nodeId(), peers));
     }
 
+    /**
+     * If the configuration is too large, moves leadership away from the nodes that must go, and then removes the one
+     * with the highest ordinal.
+     */
     private Optional<ClusterStep> removePeer() {
         int highest = observed.votingOrdinals().last();
         if (highest < observed.desired().replicas()) {
@@ -459,6 +480,9 @@ public final class ClusterPlan {
         return awaitSeats(leaving).or(() -> Optional.of(configure("remove " + leaving, rest)));
     }
 
+    /**
+     * If members have three seats, a node is removed or restarted only once the seats of the previous one have settled.
+     */
     private Optional<ClusterStep> awaitSeats(String leaving) {
         List<String> others = leaderState().mustSettleBefore(leaving);
         return others.isEmpty()
@@ -466,12 +490,14 @@ public final class ClusterPlan {
                 : Optional.of(new Wait("SeatsMoving", "waiting for the seats of " + String.join(", ", others)));
     }
 
+    /** If the StatefulSet has too many replicas, lowers them. Their peers have left the configuration by now. */
     private Optional<ClusterStep> lowerReplicas() {
         return replicas() > observed.desired().replicas()
                 ? Optional.of(new LowerReplicas(observed.desired().replicas()))
                 : Optional.empty();
     }
 
+    /** Deletes the volume of a node that was removed by scaling down, if the spec requests that. */
     private Optional<ClusterStep> deleteUnusedVolume() {
         return observed.volumes(VolumeState.HAS_DATA).stream()
                 .filter(ordinal -> observed.desired().deletesVolumes()
@@ -486,18 +512,7 @@ public final class ClusterPlan {
         return !observed.volumes(VolumeState.USER_CREATED).contains(ordinal);
     }
 
-    /** Comes last, because Kubernetes refuses this if the storage class can't expand volumes. */
-    private Optional<ClusterStep> growVolume() {
-        return observed.volumes(VolumeState.TOO_SMALL).stream()
-                .filter(ordinal -> ordinal < replicas())
-                .min(Integer::compare)
-                .map(GrowVolume::new);
-    }
-
-    private Optional<ClusterStep> awaitSpecApplied() {
-        return observed.specApplied() ? Optional.empty() : Optional.of(new Wait(APPLYING, "apply the changed spec"));
-    }
-
+    /** If pods have an outdated template, restarts the followers one by one, and the leader last. */
     private Optional<ClusterStep> restartOutdatedPod() {
         List<NodeObservation> outdated =
                 observed.nodes().stream().filter(NodeObservation::outdated).toList();
@@ -539,6 +554,24 @@ public final class ClusterPlan {
         }
         return awaitSeats(next.nodeId())
                 .or(() -> Optional.of(new RestartPod(next.nodeId(), "its template is outdated")));
+    }
+
+    /**
+     * Enlarges a volume that is smaller than the spec requests. This is the last change, because Kubernetes refuses it
+     * if the storage class can't expand volumes.
+     */
+    private Optional<ClusterStep> growVolume() {
+        return observed.volumes(VolumeState.TOO_SMALL).stream()
+                .filter(ordinal -> ordinal < replicas())
+                .min(Integer::compare)
+                .map(GrowVolume::new);
+    }
+
+    /**
+     * Waits until the objects were made from the present spec. Before that, pods may be outdated without showing it.
+     */
+    private Optional<ClusterStep> awaitSpecApplied() {
+        return observed.specApplied() ? Optional.empty() : Optional.of(new Wait(APPLYING, "apply the changed spec"));
     }
 
     private Configure configure(String what, List<RaftState.Peer> peers) {

@@ -3,7 +3,10 @@ package io.groupmembership.operator.cluster.plan;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.List;
 
-/** The operator's next step for a cluster, or why it takes none. */
+/**
+ * The operator's next step for a cluster, or why it takes none. Users see the names of these records as the reasons of
+ * events, so they must not change.
+ */
 public sealed interface ClusterStep {
     /** Creates the Secret that protects heartbeats. */
     record DrawHeartbeatSecret() implements ClusterStep {}
@@ -11,10 +14,10 @@ public sealed interface ClusterStep {
     /** Creates the StatefulSet, or increases its replicas. */
     record RaiseReplicas(int replicas) implements ClusterStep {}
 
-    /** Deletes a claim that never had a volume, so that a new one is created from the current spec. */
+    /** Deletes a PVC that never had a volume, so that a new one is created from the current spec. */
     record DropClaim(int ordinal) implements ClusterStep {}
 
-    /** Deletes the StatefulSet of a cluster that was never formed, because its claims can't be changed. */
+    /** Deletes the StatefulSet of a cluster that was never formed, because its PVCs can't be changed. */
     record DropStatefulSet() implements ClusterStep {}
 
     /**

@@ -1,6 +1,5 @@
 package io.groupmembership.operator.cluster.plan;
 
-import io.groupmembership.operator.cluster.manifests.OutdatedPodDetector;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.Optional;
 
@@ -11,9 +10,10 @@ import java.util.Optional;
  * @param nodeId the pod's name
  * @param ready whether the pod is ready
  * @param terminating whether the pod was deleted but still exists
- * @param outdated whether the pod must be recreated to match the StatefulSet's template: see {@link OutdatedPodDetector}
- * @param stuckReason why the container does not run, as Kubernetes reports it (Unschedulable, ImagePullBackOff); empty if it
- *     runs
+ * @param outdated whether the pod must be recreated to match the StatefulSet's template: see
+ *     {@code OutdatedPodDetector}
+ * @param stuckReason why the container does not run, as Kubernetes reports it (Unschedulable, ImagePullBackOff); empty
+ *     if it runs
  * @param state empty if the node did not answer
  * @param machine the machine that the pod was scheduled to
  */
@@ -52,7 +52,7 @@ public record NodeObservation(
         return state.map(RaftState::limits).isPresent();
     }
 
-    /** Fails if the node did not answer. */
+    /** Returns the node's peer id, and throws if the node did not answer. */
     String peerId() {
         return state.map(RaftState::peerId).orElseThrow();
     }

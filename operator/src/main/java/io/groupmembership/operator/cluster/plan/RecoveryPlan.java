@@ -57,7 +57,7 @@ final class RecoveryPlan {
                 .orElseGet(() -> !observed.volumes(VolumeState.POSSIBLY_IN_USE).contains(ClusterNames.ordinal(nodeId)));
     }
 
-    /** Continues a recorded recovery that has not been carried out. */
+    /** If a recovery is recorded but the chosen node does not know yet, tells it to continue alone. */
     Optional<ClusterStep> resumeRecorded() {
         long epoch = identity().recoveryEpoch();
         return observed.nodes().stream()
@@ -70,7 +70,7 @@ final class RecoveryPlan {
                 .map(node -> recoverIfOthersStillGone(node, epoch));
     }
 
-    /** It was recorded while all other nodes were gone; check this again until the chosen node has been told. */
+    /** The recovery was recorded while all other nodes were gone. This checks that again, right before it starts. */
     private ClusterStep recoverIfOthersStillGone(NodeObservation survivor, long epoch) {
         List<String> back = survivor.state().stream()
                 .flatMap(state -> state.peers().stream())

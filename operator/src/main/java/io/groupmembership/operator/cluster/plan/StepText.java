@@ -4,7 +4,7 @@ package io.groupmembership.operator.cluster.plan;
 public final class StepText {
     private StepText() {}
 
-    /** One word in CamelCase. */
+    /** Returns the reason for a condition or an event: one word in CamelCase. */
     public static String reason(ClusterStep step) {
         return switch (step) {
             case ClusterStep.Wait wait -> wait.reason();

@@ -72,7 +72,10 @@ public record GroupObject(
                 hashOfLists(status));
     }
 
-    /** A restore labels every object, and so says nothing about who wants it. */
+    /**
+     * Whether a user has added this label or annotation. Those of Velero don't count, because a restore labels every
+     * object.
+     */
     private static boolean isUserMetadata(Map.Entry<String, String> entry) {
         return !entry.getKey().equals(ApiGroup.AUTO_CREATED_ANNOTATION)
                 && !entry.getKey().startsWith("velero.io/")
@@ -91,7 +94,9 @@ public record GroupObject(
                 : Optional.of(new ClusterKey(reference.namespaceOr(namespace), reference.name()));
     }
 
-    /** Whether the operator created it, and nobody has changed it. A restore resets the generation, but not the spec. */
+    /**
+     * Whether the operator created it, and nobody has changed it. A restore resets the generation, but not the spec.
+     */
     public boolean isAutoCreatedAndUnchanged() {
         return autoCreated
                 && !hasUserMetadata
@@ -121,7 +126,10 @@ public record GroupObject(
                 .build();
     }
 
-    /** Of the text, because the hashes of records collide if small numbers in neighbours change together. */
+    /**
+     * Hashes the lists as text, because the hash codes of records collide if small numbers in adjacent fields change
+     * together.
+     */
     public static int hashOfLists(GroupStatus status) {
         return (status.memberIds() + " " + status.current()).hashCode();
     }

@@ -60,7 +60,7 @@ public final class MirroredCluster {
                 .collect(Collectors.toSet());
     }
 
-    /** Why the nodes refuse another member in a group that has so many. */
+    /** Why the nodes refuse another member in a group that has this many members. */
     public Optional<NonMemberReason> refusalOfMembers(GroupObject group, int members) {
         Integer max = group.spec().maxMembers();
         if (max != null && members >= max) {

@@ -62,7 +62,7 @@ public final class ObjectCache implements AutoCloseable {
     private final SlimInformer<EndpointSlice, SliceInfo> slices;
     private final SlimInformer<Namespace, NamespaceInfo> namespaces;
 
-    /** Only for explanations, so nothing waits for these. */
+    /** Network policies are used only to explain problems, so nothing waits until this informer has synced. */
     private final SlimInformer<NetworkPolicy, NetworkPolicyInfo> networkPolicies;
 
     private final InverseIndex<ServiceKey, GroupKey> groupsByService = new InverseIndex<>();
@@ -216,7 +216,10 @@ public final class ObjectCache implements AutoCloseable {
         return groups.get(key.namespace(), key.name());
     }
 
-    /** The object, if its wishes count in this cluster. */
+    /**
+     * Returns the Group if this cluster should carry out its spec: it belongs to the cluster, is not being deleted, and
+     * is in an allowed namespace.
+     */
     public Optional<GroupObject> managed(GroupKey key, MirroredCluster cluster) {
         return group(key)
                 .filter(object -> object.cluster().equals(Optional.of(cluster.key())) && !object.beingDeleted())

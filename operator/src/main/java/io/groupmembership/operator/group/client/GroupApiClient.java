@@ -33,7 +33,7 @@ public final class GroupApiClient {
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .build();
 
-    /** Enough for the owners of the shards of a group of 100,000 members. */
+    /** The maximum size of a response. It is enough for the shard owners of a group of 100,000 members. */
     public static final int MAX_BYTES = 16 * 1024 * 1024;
 
     /** The result of a request. */
@@ -59,7 +59,10 @@ public final class GroupApiClient {
         return requestPolicy(new Request("PUT", path(group) + "/policy", Map.of(), JSON.writeValueAsBytes(policy)));
     }
 
-    /** A refusal or the failure to reach a node is an exception with a message for people. */
+    /**
+     * Reads the summary of a group's shards. If the nodes refuse or can't be reached, it throws with a message for
+     * users.
+     */
     public ShardTable shards(GroupKey group) throws InterruptedException, IOException {
         return JSON.readValue(sendExpectingOk(summary(group)), ShardTable.class);
     }
@@ -75,7 +78,7 @@ public final class GroupApiClient {
                                 owner -> owner.shards().size())));
     }
 
-    /** A node that is too old for shards says no. */
+    /** Whether the group has shards; false if the node is too old to support them. */
     public boolean hasShards(GroupKey group) throws InterruptedException, IOException {
         return node.send(summary(group), response -> switch (response.status()) {
             case 200 -> JSON.readValue(response.body(), ShardTable.class).count() > 0;
@@ -93,7 +96,7 @@ public final class GroupApiClient {
                 "PUT", path(group) + "/shards", Map.of(), JSON.writeValueAsBytes(new ShardSettings(count))));
     }
 
-    /** Returns the reason if the nodes refuse. */
+    /** Requests that this member leads. Returns the reason if the nodes refuse. */
     public Optional<String> moveLead(GroupKey group, String memberId) throws InterruptedException, IOException {
         var answer = send(new Request(
                 "POST", path(group) + "/leaders", Map.of(), JSON.writeValueAsBytes(new LeadRequest(memberId, null))));
@@ -126,7 +129,7 @@ public final class GroupApiClient {
         return find(path(group) + "/removals/" + memberId, Removal.class);
     }
 
-    /** Empty if the nodes keep no such record. */
+    /** Returns the group's recent leaders, or empty if the nodes keep no such record. */
     public Optional<Leaders> leaders(GroupKey group) throws InterruptedException, IOException {
         return get(path(group) + "/leaders", Leaders.class).filter(Leaders::recorded);
     }
@@ -136,14 +139,14 @@ public final class GroupApiClient {
         return get(path(group) + "?metadata=" + PodRun.POD_UID + ":" + pod, View.class);
     }
 
-    /** None if the nodes can't be reached, or are too old to know. */
+    /** Returns the problems of all groups, or none if the nodes can't be reached or are too old to know them. */
     public List<GroupProblem> problems() throws InterruptedException {
         return find("/v1/problems", GroupProblems.class)
                 .map(GroupProblems::problems)
                 .orElse(List.of());
     }
 
-    /** None if the nodes can't be reached. */
+    /** Returns the members that are missing heartbeats, or none if the nodes can't be reached. */
     public List<SilentMembers.Silent> silent() throws InterruptedException {
         return find("/v1/silent", SilentMembers.class)
                 .map(SilentMembers::members)

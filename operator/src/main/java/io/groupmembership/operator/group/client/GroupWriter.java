@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes {@code Group} objects, but never their spec. Status and claim use server-side apply, bound to the object's UID. Objects are created
- * with a plain POST, because apply would take over a user's object with the same name and mark it as ours.
+ * Writes {@code Group} objects, but never their spec. Status and claim use server-side apply, bound to the object's
+ * UID. Objects are created with a plain POST, because apply would take over a user's object with the same name and mark
+ * it as ours.
  */
 public final class GroupWriter {
     private static final int CONFLICT = 409;
@@ -46,7 +47,11 @@ public final class GroupWriter {
         }
     }
 
-    /** @return empty if the object has changed since it was read: another cluster may have claimed it */
+    /**
+     * Records in the status which cluster the group belongs to.
+     *
+     * @return empty if the object has changed since it was read: another cluster may have claimed it
+     */
     public Optional<Group> claim(GroupObject object, ClusterKey cluster) {
         Group group = stub(object);
         group.getMetadata().setResourceVersion(object.resourceVersion());
@@ -72,7 +77,9 @@ public final class GroupWriter {
                                 + ApiGroup.MANAGED_BY_LABEL + "\":null}}}");
     }
 
-    /** Fails if the object is another one by now, or names another heir. */
+    /**
+     * Removes the annotation. This fails if the object was replaced, or if the annotation names another member by now.
+     */
     public void removeMoveLeadAnnotation(GroupObject object) {
         String path = "/metadata/annotations/" + ApiGroup.MOVE_LEAD_ANNOTATION.replace("/", "~1");
         List<Map<String, String>> steps = List.of(
@@ -118,7 +125,11 @@ public final class GroupWriter {
         }
     }
 
-    /** @return empty if the object has changed since it was read */
+    /**
+     * Writes only the revisions of the status.
+     *
+     * @return empty if the object has changed since it was read
+     */
     public Optional<Group> storeRevisions(GroupObject object, List<RevisionStatus> revisions) {
         Map<String, ?> patch = Map.of(
                 "metadata",

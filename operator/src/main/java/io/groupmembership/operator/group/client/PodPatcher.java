@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Changes the labels or annotations of a pod, and never those of another pod that has taken its name. */
 public record PodPatcher(KubernetesClient kubernetes) {
-    /** The patch names the pod's UID, and another pod has that name now. */
+    /** The HTTP status if the patch names the pod's UID, and another pod has that name now. */
     private static final int OTHER_UID = 422;
 
     /** An empty value removes a label or an annotation. */
@@ -22,7 +22,7 @@ public record PodPatcher(KubernetesClient kubernetes) {
         patch(pod, annotations, metadata);
     }
 
-    /** Has no effect unless the pod is still as it was read. */
+    /** Sets annotations, but only if the pod has not changed since it was read. */
     public void annotate(PodInfo pod, Map<String, String> annotations) {
         patch(pod, annotations, JsonNodeFactory.instance.objectNode().put("resourceVersion", pod.resourceVersion()));
     }

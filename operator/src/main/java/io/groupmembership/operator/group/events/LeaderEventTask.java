@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Reports each change of a group's leader in an event. A new leader in the status is the sign, and the nodes' record has
- * the changes since the previous status, including those from a time without an operator. If more than {@value #MAX_PENDING}
- * wait, the oldest are left out.
+ * Reports each change of a group's leader in an event. A new leader in the status triggers this, and the nodes' record
+ * has the changes since the previous status, including those from a time without an operator. If more than
+ * {@value #MAX_PENDING} wait, the oldest are left out.
  */
 public final class LeaderEventTask implements WriteScheduler.Task<GroupKey> {
     static final int MAX_PENDING = 10;
@@ -55,7 +55,7 @@ public final class LeaderEventTask implements WriteScheduler.Task<GroupKey> {
         this.events = events;
     }
 
-    /** Whether there is a change to report. */
+    /** Notes a status that was written, and returns whether it may contain a change to report. */
     public boolean onStatusWritten(GroupObject object, GroupStatus status) {
         Span span = new Span(object.status(), status);
         if (!span.showsChange() && !span.mayHideChange()) {
@@ -117,7 +117,10 @@ public final class LeaderEventTask implements WriteScheduler.Task<GroupKey> {
         return earlier == null ? List.of(recorded.getLast()) : recorded;
     }
 
-    /** Without the nodes' record, the reason is the member's removal, or the state that it is in now. */
+    /**
+     * Explains why the previous leader lost the lead. Without the nodes' record, the reason is the member's removal, or
+     * the state that it is in now.
+     */
     private Optional<From> from(GroupKey key, Span span) throws InterruptedException {
         GroupStatus before = span.before;
         String leader = before.leader();

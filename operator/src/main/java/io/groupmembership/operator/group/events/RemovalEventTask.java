@@ -39,7 +39,7 @@ public final class RemovalEventTask implements WriteScheduler.Task<GroupKey> {
         this.events = events;
     }
 
-    /** Whether there are removals to report. */
+    /** Collects the removals among these departures, and returns whether there are any. */
     public boolean onDeparted(GroupKey group, long view, List<Departure> departures) {
         Optional<RemovalBatch> batch = RemovalBatch.of(view, departures);
         batch.ifPresent(some -> unreported.merge(group, some, RemovalBatch::merge));
@@ -68,7 +68,7 @@ public final class RemovalEventTask implements WriteScheduler.Task<GroupKey> {
         return Outcome.DONE;
     }
 
-    /** Ignores a later removal under the same id. */
+    /** Reads the nodes' record of each removal. Ignores a later removal under the same id. */
     private Map<Departure, Removal> evidence(GroupKey group, List<Departure> departures) throws InterruptedException {
         Map<Departure, Removal> evidence = new HashMap<>();
         for (Departure departure : departures) {

@@ -31,7 +31,7 @@ import org.jboss.logging.Logger;
  * StreamHealthCheck}).
  */
 public final class ClusterFollower implements AutoCloseable {
-    /** More than the nodes keep, because they may drop an empty group without an event. */
+    /** This limit is higher than that of the nodes, because they may drop an empty group without an event. */
     private static final int MAX_GROUPS = 2 * Limits.GROUPS;
 
     private static final int MAX_MEMBERS = 2 * Limits.MAX_MEMBERS;
@@ -196,7 +196,7 @@ public final class ClusterFollower implements AutoCloseable {
         }
     }
 
-    /** Everything is known, and further changes come through the stream. */
+    /** Records that all groups are known, and that further changes come through the stream. */
     private void markConnected() {
         contradictions = 0;
         if (!connected) {

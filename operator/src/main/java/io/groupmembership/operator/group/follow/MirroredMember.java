@@ -58,7 +58,7 @@ public record MirroredMember(
     }
 
     /**
-     * What is unusual about a member. Most members have no standing, and lead when their turn comes.
+     * What affects a member's turn to lead. Most members have no such status, and lead in join order.
      *
      * @param drained whether it should get no more work
      * @param ready whether the nodes consider its application ready to lead

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  * member by its incarnation. A member that leaves makes a gap; when half of the table is gaps, it is packed again.
  *
  * <p>Stores each member's id, incarnation, pod UID and application run in columns. With ids of 20 characters this takes
- * 79 bytes a pod, or 70 for another member, with its address. A million members fit into a heap of 150 MB while they are read.
+ * 79 bytes a pod, or 70 for another member, with its address. A million members fit into a heap of 150 MB while they
+ * are read.
  */
 final class PackedMemberList {
     private static final int FIRST_CAPACITY = 4;
@@ -29,13 +30,16 @@ final class PackedMemberList {
     /** Each id, and the address behind it if the member has one. */
     private byte[][] ids = {};
 
-    /** Two for each slot, both 0 for a member without a pod; empty if no member has a pod. */
+    /**
+     * The pod UIDs, as two longs for each slot. Both are 0 for a member without a pod, and the array is empty if no
+     * member has a pod.
+     */
     private long[] uids = {};
 
-    /** One for each slot; empty if no member has one. */
+    /** The fingerprint of the run in each slot. The array is empty if no member has a run. */
     private long[] runs = {};
 
-    /** The exceptions, by incarnation; most members have none. */
+    /** The lead status of the few members that have one, by incarnation. */
     private final Map<Long, LeadStatus> leadStatuses = new HashMap<>();
 
     private int begin;

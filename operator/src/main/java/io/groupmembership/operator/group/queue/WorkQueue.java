@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules writes. Each changed key waits here once, however often it changes, and its latest state is written when
- * its turn comes.
+ * A rate-limited queue of keys whose objects must be written. Each changed key waits here once, however often it
+ * changes, and its latest state is written when its turn comes.
  *
  * <ul>
  *   <li>Keys take turns in the order of their first change since their last write; after a write, a key goes to the end
  *       of the queue. Keys that only need a check ({@link #refresh}) come when no changed key waits.
- *   <li>Limits apply to the writes that start within any second ({@link WriteRateLimiter}), to the time between two writes
- *       of one key, and to the writes in progress.
+ *   <li>Limits apply to the writes that start within any second ({@link WriteRateLimiter}), to the time between two
+ *       writes of one key, and to the writes in progress.
  *   <li>A failed write is retried after a delay that doubles, and does not hold up the others.
  * </ul>
  *
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkQueue<K> {
     /**
-     * @param gap the least time between the starts of two writes of the same key
+     * @param gap the minimum time between the starts of two writes of the same key
      * @param concurrent how many writes may be in progress
      */
     public record Limits(Duration gap, int concurrent) {}
@@ -147,7 +147,9 @@ public final class WorkQueue<K> {
         delay(entry, State.RECHECK, Math.max(at, entry.notBefore));
     }
 
-    /** The key whose turn it is, if a write may start now. It keeps the turn until {@link #skip} or {@link #tryBegin}. */
+    /**
+     * The key whose turn it is, if a write may start now. It keeps the turn until {@link #skip} or {@link #tryBegin}.
+     */
     Optional<K> peek(long now) {
         promote(now);
         if (inFlight >= limits.concurrent() || rateLimiter.nextPermitAt() > now) {

@@ -3,9 +3,8 @@ package io.groupmembership.operator.group.queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many writes start within any second, for all callers together. A part of a window has a lower limit for
- * one kind of write, so that some starts remain for the others. Times are nanoseconds from any origin, the same for
- * all.
+ * Limits how many writes start within any second, for all callers together. A child limiter has a lower limit for one
+ * kind of write, so that some starts remain for the others. Times are nanoseconds from any origin, the same for all.
  */
 public final class WriteRateLimiter {
     private static final long SECOND = 1_000_000_000L;
@@ -26,7 +25,7 @@ public final class WriteRateLimiter {
         this.parent = parent;
     }
 
-    /** A window whose writes also count in this one. */
+    /** Creates a limiter whose writes also count against this one. */
     public WriteRateLimiter child(int perSecond) {
         return new WriteRateLimiter(perSecond, this);
     }

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jboss.logging.Logger;
 
 /**
- * Gives turns to keys that wait in several {@link WorkQueue}s: to the first lane with a due key, in the order in which
- * the lanes were added. One thread decides, and each write has its own virtual thread; the lanes limit their number.
+ * Gives turns to keys that wait in several {@link WorkQueue}s: to the first queue with a due key, in the order in which
+ * the queues were added. One thread decides, and each write has its own virtual thread; the queues limit their number.
  */
 public final class WriteScheduler implements AutoCloseable {
     /** The result of a write. */

@@ -21,8 +21,8 @@ import java.util.function.Function;
  * labelled with the group, and not ended. Addresses come from the pod, never from the member. Members that are not
  * pods, or whose pods are unknown, have no endpoint.
  *
- * <p>Kubernetes considers a standby ready, but it listens on nothing. So a pod that runs its command only while it leads
- * serves only then, and only while its check passes.
+ * <p>Kubernetes considers a standby ready, but it listens on nothing. So a pod that runs its command only while it
+ * leads serves only then, and only while its check passes.
  */
 public final class DesiredEndpoints {
     private DesiredEndpoints() {}

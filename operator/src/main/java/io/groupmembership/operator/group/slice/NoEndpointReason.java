@@ -26,7 +26,7 @@ public record NoEndpointReason(String reason, String message) {
     }
 
     /**
-     * Explains it by the leader, or by the first member that is a pod.
+     * Finds the reason in the state of the leader, or of the first member that is a pod.
      *
      * @param members all members of the group
      * @param leaderOnly whether the Service follows the leader

@@ -59,7 +59,10 @@ public final class SliceCodec {
                 .build();
     }
 
-    /** Without blockOwnerDeletion, which would require permission to write Services. */
+    /**
+     * Refers to the Service as the owner. It omits blockOwnerDeletion, which would require permission to write
+     * Services.
+     */
     private static OwnerReference owner(ServiceInfo service) {
         return new OwnerReferenceBuilder()
                 .withApiVersion("v1")

@@ -181,7 +181,7 @@ public record SlicePlan(List<Change> changes) {
     }
 
     /**
-     * The same slice always gets the same name, so repeating a creation with an unknown outcome creates no duplicate.
+     * The same slice always gets the same name, so retrying a creation with an unknown outcome creates no duplicate.
      */
     private static String newName(ServiceInfo service, SliceSet set, Set<String> names) {
         CRC32 crc = new CRC32();

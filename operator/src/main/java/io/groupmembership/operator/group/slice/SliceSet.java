@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /**
  * What all endpoints of a slice have in common. Slices with the same values form a set: an endpoint of the set can be
- * in any of them.
+ * in any of them. The names of slices contain a hash of {@code toString()}, so don't rename these records or their
+ * components.
  */
 public record SliceSet(AddressType type, List<SlicePort> ports) {
 

@@ -62,7 +62,10 @@ final class GroupCreationDelay {
                 .orElseThrow();
     }
 
-    /** Only a member with a run must have a labelled pod. */
+    /**
+     * Whether the member's pod is being deleted, or is gone. A missing pod counts only if the member has a run, because
+     * other members need not be labelled pods.
+     */
     private boolean isLeaving(MirroredMember member) {
         return pod(member).map(pod -> pod.status().terminating()).orElse(member.run() != 0);
     }

@@ -25,7 +25,7 @@ final class GroupHealth {
 
     private GroupHealth() {}
 
-    /** Adds it to a status that has the view and the conditions. */
+    /** Adds the state, the message and the roster to a status that already has the view and the conditions. */
     static GroupStatus addTo(GroupStatus status, GroupObservation observed) {
         Roster roster = observed.roster();
         if (observed.reachability() == GroupObservation.Reachability.LOST
@@ -77,7 +77,10 @@ final class GroupHealth {
                 .build();
     }
 
-    /** It stays as long as the reason does, because each node has a slightly different time. */
+    /**
+     * Returns when the problem began. The time is kept while the reason stays the same, because each node reports a
+     * slightly different one.
+     */
     private static Instant since(WorkloadProblem problem, GroupStatus before, Instant now) {
         return Optional.ofNullable(before.current())
                 .filter(current -> problem.reason().equals(current.reason()))
@@ -121,7 +124,7 @@ final class GroupHealth {
         return faults;
     }
 
-    /** As in "members: 1 not ready, 2 drained"; empty if there are none. */
+    /** Counts the members by state, as in "members: 1 not ready, 2 drained"; empty if there are none. */
     private static String states(Roster roster, boolean inTrouble) {
         String counts = roster.states().entrySet().stream()
                 .filter(count -> count.getKey().isTrouble() == inTrouble)
@@ -138,7 +141,7 @@ final class GroupHealth {
                 .toList();
     }
 
-    /** As kubectl shows the endpoints of a Service. */
+    /** Lists the first members, in the way that kubectl shows the endpoints of a Service. */
     private static @Nullable String names(GroupSummary group) {
         List<String> first = group.firstIds().stream().limit(MAX_NAMES).toList();
         int more = group.members() - first.size();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The input of a {@link GroupStatusDecision}.
+ * Everything that is known about a group when its {@link GroupStatusDecision} is made.
  *
  * @param cluster the cluster of the mirror that decides
  * @param group as the nodes last reported it; {@link GroupSummary#NONE} if they don't know it, empty if they have not
@@ -55,7 +55,7 @@ public record GroupObservation(
     /** Whether the nodes can be read. */
     public enum Reachability {
         CONNECTED,
-        /** Not now, but a moment ago: too early to report. */
+        /** The connection was lost a moment ago, so it is too early to report that. */
         INTERRUPTED,
         LOST
     }

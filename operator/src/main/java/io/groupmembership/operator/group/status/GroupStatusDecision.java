@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * Decides what to do with a group's object.
  *
  * <ul>
- *   <li>A group with members or pods but no object gets one with an empty spec, if the namespace allows it and {@link
- *       GroupCreationDelay} agrees.
- *   <li>The object belongs to the cluster in its spec. Without one, the first cluster with members or pods claims it in the
- *       status, and passes it on once only another cluster has members. Groups of other clusters with the same name are
- *       not mirrored, which the object's own cluster reports in the condition {@value #CONFLICT}.
- *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is,
- *       but Synced becomes false, and {@link GroupHealth} claims nothing.
- *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY} if it has no pods, or
- *       if its cluster does not allow the namespace.
+ *   <li>A group with members or pods but no object gets one with an empty spec, if the namespace allows it and
+ *       {@link GroupCreationDelay} agrees.
+ *   <li>The object belongs to the cluster in its spec. Without one, the first cluster with members or pods claims it in
+ *       the status, and passes it on once only another cluster has members. Groups of other clusters with the same name
+ *       are not mirrored, which the object's own cluster reports in the condition {@value #CONFLICT}.
+ *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is, but
+ *       Synced becomes false, and {@link GroupHealth} claims nothing.
+ *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY} if it
+ *       has no pods, or if its cluster does not allow the namespace.
  * </ul>
  */
 public sealed interface GroupStatusDecision {
@@ -167,7 +167,7 @@ public sealed interface GroupStatusDecision {
         return GroupHealth.addTo(status.build(), observed);
     }
 
-    /** Meanwhile the status says what it said before. */
+    /** Whether the shards have not been read yet. Their condition keeps its previous value until then. */
     private static boolean awaitsShards(GroupObservation observed, GroupObject object) {
         return object.spec().shards() != null && observed.shards().isEmpty();
     }

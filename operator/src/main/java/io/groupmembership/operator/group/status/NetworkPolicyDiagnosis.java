@@ -23,8 +23,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Finds the NetworkPolicy that keeps a pod and the nodes apart, and writes the policy that would let them through. A rule
- * with addresses does not count as allowing: the nodes' addresses change, and some networks don't apply it to pods.
+ * Finds the NetworkPolicy that keeps a pod and the nodes apart, and suggests the policy that would let them through. A
+ * rule with addresses does not count as allowing: the nodes' addresses change, and some networks don't apply it to
+ * pods.
  *
  * @param nodesNamespace the labels of the cluster's namespace
  */
@@ -38,7 +39,8 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
             NodePorts.ofBase(NodePorts.DEFAULT_BASE).udp();
 
     /**
-     * A network need not enforce policies, so only what the pod suffers from is reported.
+     * Finds a policy in the pod's namespace that blocks it. Not every network enforces policies, so one is reported
+     * only if the pod shows the matching symptom.
      *
      * @param isSilent whether the pod misses heartbeats
      * @param isOut whether it is not a member
@@ -87,7 +89,7 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
     }
 
     /**
-     * For a pod that is out: the policy that shuts it out at the nodes.
+     * Finds a policy in the nodes' namespace that blocks a pod which is not a member.
      *
      * @param podNamespace the labels of the pod's namespace
      */
@@ -143,7 +145,10 @@ public record NetworkPolicyDiagnosis(ClusterKey cluster, Map<String, String> nod
                                         : name.equals(port.getPort().getStrVal())));
     }
 
-    /** The remedy selects only pods that are isolated already, because it would cut off all others. */
+    /**
+     * Returns a command that creates the missing policy. That selects only pods that are isolated already, because it
+     * would cut off all others.
+     */
     private String remedy(PodInfo pod, List<NetworkPolicyInfo> isolating, String direction) {
         boolean isIngress = direction.equals("ingress");
         ObjectNode remedy = JSON.createObjectNode()

@@ -96,7 +96,10 @@ record Roster(
             }
         }
 
-        /** The pod knows what the nodes don't: whether its probes pass, and what an older sidecar runs. */
+        /**
+         * Combines the member's state with its pod's. The pod knows what the nodes don't: whether its probes pass, and
+         * what an older sidecar runs.
+         */
         private static MemberState state(MirroredMember member, @Nullable PodInfo pod, boolean leads) {
             return pod == null
                     ? MemberState.of(leads, member.isDrained(), member.isReady(), member.isStandby())

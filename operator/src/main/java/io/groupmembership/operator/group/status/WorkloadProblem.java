@@ -28,7 +28,10 @@ public record WorkloadProblem(String reason, String message, String state, Optio
     private static final List<String> WORST_FIRST =
             List.of(GroupState.UNAVAILABLE, GroupState.DEGRADED, GroupState.HEALTHY);
 
-    /** The worst come first, and among those the pods', because they name the cause behind what the nodes see. */
+    /**
+     * Collects a group's problems, the worst first. Among equally bad ones, those of the pods come first, because they
+     * name the cause of what the nodes see.
+     */
     public static List<WorkloadProblem> of(
             List<GroupProblem> reported,
             Optional<MirroredMember> leader,

@@ -23,16 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Knows who does not answer heartbeats: the members that are missing some now, and the pods that were removed for it.
- * It also knows the problems that the nodes see in groups.
- * It asks the nodes again and again, because a missed heartbeat is not a view.
+ * Polls the nodes for members that are missing heartbeats, and for the problems of groups. It must poll, because a
+ * missed heartbeat creates no new view. It also remembers which pods were removed for their silence.
  */
 public final class MemberHealthPoller implements WriteScheduler.Task<ClusterKey> {
     private final ObjectCache cache;
     private final GroupApiClient nodes;
     private final Consumer<GroupKey> onStatusChanged;
 
-    /** Incarnations by group. */
+    /** The incarnations that are missing heartbeats, by group. */
     private volatile Map<GroupKey, Set<Long>> silent = Map.of();
 
     private volatile Map<GroupKey, List<GroupProblem>> problems = Map.of();

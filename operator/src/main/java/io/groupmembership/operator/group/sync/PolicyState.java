@@ -9,7 +9,7 @@ public sealed interface PolicyState {
         return this instanceof Unknown || this instanceof Unreachable;
     }
 
-    /** Not asked yet. */
+    /** The nodes have not been asked yet. */
     record Unknown() implements PolicyState {}
 
     record InForce(Policy policy) implements PolicyState {}

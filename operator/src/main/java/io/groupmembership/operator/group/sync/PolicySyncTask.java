@@ -67,7 +67,8 @@ public final class PolicySyncTask implements WriteScheduler.Task<GroupKey> {
     }
 
     /**
-     * An empty group may be deleted at the nodes, with its policy, and no event tells of that. So the policy is checked when the group gets its first member.
+     * An empty group may be deleted at the nodes, with its policy, and no event tells of that. So the policy is checked
+     * when the group gets its first member.
      *
      * @return whether it must be checked now
      */

@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 
 /**
- * Sends the number of shards in each {@code Group} object to the nodes, and reads how many are owned. It asks again and
- * again, because a change of shards is not a view. Shards that no object names stay as they are, so that deleting an object
- * does not stop all work.
+ * Sends the number of shards in each {@code Group} object to the nodes, and reads how many are owned. It polls, because
+ * a change of shards creates no new view. Shards that no object names stay as they are, so that deleting an object does
+ * not stop all work.
  */
 public final class ShardSyncTask implements WriteScheduler.Task<GroupKey> {
     private final MirroredCluster cluster;
@@ -32,7 +32,10 @@ public final class ShardSyncTask implements WriteScheduler.Task<GroupKey> {
     private final ConcurrentMap<GroupKey, ShardObservation> observations = new ConcurrentHashMap<>();
     private final ConcurrentMap<GroupKey, Owners> owners = new ConcurrentHashMap<>();
 
-    /** The owners take far more bytes than the summary, so they are read only if that has changed, or they are old. */
+    /**
+     * The last reading of the shard owners. They take far more bytes than the summary, so they are read again only if
+     * that has changed, or if they are old.
+     */
     private record Owners(ShardTable summary, long readNanos, Optional<Map<Long, Integer>> owned) {
         static final Duration MAX_AGE = Duration.ofSeconds(10);
 
@@ -49,7 +52,7 @@ public final class ShardSyncTask implements WriteScheduler.Task<GroupKey> {
         this.onStatusChanged = onStatusChanged;
     }
 
-    /** Empty until the nodes were asked about the object's present count. */
+    /** Returns the last reading, or empty until the nodes were asked about the object's present count. */
     public Optional<ShardObservation> observation(GroupObject object) {
         ShardsSpec spec = object.spec().shards();
         return Optional.ofNullable(observations.get(object.key()))

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * the last slices of a large, constantly changing group would never be written.
  */
 public final class EndpointSliceTask implements WriteScheduler.Task<ServiceKey> {
-    /** The state has changed since the plan was made. */
+    /** The HTTP status if a slice has changed since the plan was made. */
     private static final int CONFLICT = 409;
 
     private static final Duration MIN_WAIT = Duration.ofMillis(1);

@@ -26,7 +26,9 @@ import java.util.stream.Stream;
  * pod, and removes a label before it adds one. The pod's change then causes the next turn.
  */
 public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
-    /** An unusual number, by which we know our own annotation. */
+    /**
+     * The deletion cost of the leader's pod. The number is unusual, so that we can tell our annotation from a user's.
+     */
     private static final String DELETION_COST = "7117";
 
     private final ClusterKey cluster;
@@ -109,7 +111,7 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                 .orElse(Decision.Nothing.NO_RECHECK);
     }
 
-    /** Members report their own pod, so the pod must match. */
+    /** Finds the member's pod. Members report the UID themselves, so its cluster, group and name must match too. */
     private Optional<PodInfo> podOf(MirroredMember member, GroupKey group) {
         return member.podUid()
                 .flatMap(cache.pods()::byUid)
@@ -118,7 +120,10 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                         && pod.name().equals(member.memberId()));
     }
 
-    /** Makes a ReplicaSet remove standbys first, unless the user has set a cost on any pod. */
+    /**
+     * Returns the change to the pod's deletion cost, if one is needed. The cost makes a ReplicaSet remove standbys
+     * first, and is not used if the user has set one on any pod.
+     */
     private Map<String, String> deletionCost(PodInfo pod, boolean leads) {
         boolean isWanted = leads
                 && (pod.lead().runsWhileLeader() || pod.leadsWhenReady())
@@ -130,7 +135,11 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                 : Map.of(MemberPod.DELETION_COST_ANNOTATION, isWanted ? DELETION_COST : "");
     }
 
-    /** @param leads the name of the group, or empty to remove the label; the same for serves */
+    /**
+     * Writes the leader's labels and the deletion cost of a pod.
+     *
+     * @param leads the name of the group, or empty to remove the label; the same for serves
+     */
     private Outcome label(PodInfo pod, String leads, String serves) {
         return metrics.runAndCount("leader-label", () -> {
             patcher.label(

@@ -22,16 +22,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Warns of what goes wrong around pods that stand by: Services that send to them, and what the webhook has warned of. The
- * owner of a Deployment sees no warning of the webhook, because a controller creates the pods.
+ * Warns of what goes wrong around pods that stand by: Services that send to them, and what the webhook has warned of.
+ * The owner of a Deployment sees no warning of the webhook, because a controller creates the pods.
  *
- * @param emptyServices the UIDs of those that selected nobody in the last sweep; an installation creates its pods a moment later
+ * @param emptyServices the UIDs of those that selected nobody in the last sweep; an installation creates its pods a
+ *     moment later
  */
 public record StandbyWarnings(ObjectCache cache, EventWriter events, InstantSource clock, Set<String> emptyServices) {
-    /** The time limit of a sweep; the next ones continue, because recent events are not repeated. */
+    /** The timeout of a sweep; the next ones continue, because recent events are not repeated. */
     private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Older pods have had their warning. */
+    /** Only pods up to this age get a warning, because older ones have had theirs. */
     private static final Duration MAX_POD_AGE = Duration.ofMinutes(10);
 
     public StandbyWarnings(ObjectCache cache, EventWriter events, InstantSource clock) {
@@ -98,7 +99,10 @@ public record StandbyWarnings(ObjectCache cache, EventWriter events, InstantSour
         }
     }
 
-    /** A headless Service usually gives the pods their names, so it is right that it has them all. */
+    /**
+     * Returns the group whose standbys this Service selects, if any. Headless Services are exempt, because they usually
+     * exist to give all pods their names.
+     */
     static Optional<String> groupOfStandbys(ServiceInfo service, List<PodInfo> pods) {
         Map<String, String> selector = service.selector();
         if (selector.isEmpty() || service.headless() || selector.containsKey(MemberPod.LEADER_LABEL)) {

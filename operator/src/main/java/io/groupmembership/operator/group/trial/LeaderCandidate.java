@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A pod, and what the nodes say of it.
+ * A pod that could lead its group, together with what the nodes report about it.
  *
  * @param answers false if it misses heartbeats
  */
@@ -30,7 +30,7 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
         return revision.pod() != null && revision.pod().uid().equals(pod.uid().toString());
     }
 
-    /** Its revision's; a pod without a trial has passed. */
+    /** Returns the phase of the pod's revision. A pod without a trial counts as passed. */
     String phaseIn(List<RevisionStatus> revisions) {
         return revisions.stream()
                 .filter(this::belongsTo)
@@ -39,11 +39,15 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                 .orElse(trial().isEmpty() ? RevisionStatus.PASSED : RevisionStatus.UNTRIED);
     }
 
+    /** Whether the pod's revision has passed, was promoted, or needs no trial. */
     boolean isEstablished(List<RevisionStatus> revisions) {
         return Set.of(RevisionStatus.PASSED, RevisionStatus.PROMOTED).contains(phaseIn(revisions));
     }
 
-    /** Our own drain does not count, because it ends as soon as the pod is needed. */
+    /**
+     * Whether the pod could take the lead. A drain for a trial does not count, because it ends as soon as the pod is
+     * needed.
+     */
     boolean canLead() {
         return pod.shouldBeMember()
                 && answers

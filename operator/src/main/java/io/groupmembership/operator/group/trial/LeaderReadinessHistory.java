@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  * @param knownSince since when the nodes have been followed without a break
  * @param token the leader's; 0 if there is none
  * @param changedAt when the group's service last began or ended
- * @param unreadyLeaders how many leaders were unready for some time when they lost the lead, since one last served for long
+ * @param unreadyLeaders how many leaders were unready for some time when they lost the lead, since one last served for
+ *     long
  */
 record LeaderReadinessHistory(
         Instant knownSince,
@@ -57,12 +58,19 @@ record LeaderReadinessHistory(
                 uids.equals(podUids) ? podsChangedAt : now);
     }
 
-    /** @param from earlier time does not count */
+    /**
+     * Whether the group has had no ready leader for this long.
+     *
+     * @param from earlier time does not count
+     */
     boolean isUnservedFor(Duration time, Instant from, Instant now) {
         return !serves && !now.isBefore(changedAt.plus(time)) && !now.isBefore(from.plus(time));
     }
 
-    /** Whether the leader has had its time: 10 s if it was ready before, and twice as much after each unready leader. */
+    /**
+     * Whether the leader has been unready for too long: 10 s if it was ready before, and otherwise its start timeout.
+     * The time doubles after each unready leader.
+     */
     boolean staysUnready(Duration startTimeout, Instant now) {
         return isUnservedFor(
                 doubled(changedAt.isAfter(leadsSince) ? UNREADY_TIME : startTimeout, unreadyLeaders), leadsSince, now);

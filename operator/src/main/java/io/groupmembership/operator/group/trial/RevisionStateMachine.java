@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * The state machine of each revision in a group. The states are kept in the Group, so they outlive pods and operators.
  *
  * <ol>
- *   <li>A revision has passed once one of its pods is ready, which its sidecar allows after it has led and worked for a time.
+ *   <li>A revision has passed once one of its pods is ready, which its sidecar allows after it has led and worked for a
+ *       time.
  *   <li>One pod at a time is on trial: the leader if it is untried, or else the newest untried one.
  *   <li>A trial fails if the container ends, the pod gives up the lead, or its time is up. If that happens quickly, the
  *       revision has three attempts. An end that the program has not caused does not count.
@@ -64,7 +65,7 @@ public record RevisionStateMachine(
         return revision.phase().equals(WAITING) || revision.phase().equals(LEADING);
     }
 
-    /** Equal to the stored ones if nothing is due. */
+    /** Returns the next states of all revisions, which equal the stored ones if nothing is due. */
     List<RevisionStatus> next() {
         Map<String, RevisionStatus> next = new LinkedHashMap<>();
         stored.stream()
@@ -93,7 +94,7 @@ public record RevisionStateMachine(
         return livePods().filter(candidate -> candidate.isEstablished(stored));
     }
 
-    /** A move would cut its grace period short. */
+    /** Whether the leader's pod is being deleted. Moving the lead then would cut its grace period short. */
     boolean leaderTerminates() {
         return pods.stream()
                 .anyMatch(candidate ->
@@ -108,7 +109,10 @@ public record RevisionStateMachine(
         return livePods().filter(candidate -> candidate.belongsTo(revision));
     }
 
-    /** A verdict stays while its pods are being replaced, and while its workload is scaled to zero. */
+    /**
+     * Whether a revision can be forgotten. The result of its trial is kept while its pods are being replaced, and while
+     * its workload is scaled to zero.
+     */
     boolean isObsolete(RevisionStatus revision) {
         return pods.stream().noneMatch(candidate -> candidate.belongsTo(revision))
                 && (stored.size() >= RevisionStatus.MAX
@@ -118,7 +122,10 @@ public record RevisionStateMachine(
                                         && other.since().isAfter(revision.since())));
     }
 
-    /** Operators up to 0.3.0 kept failures in the pod's annotation too. */
+    /**
+     * Returns the state of a revision that is seen for the first time. Operators up to 0.3.0 kept failures in the pod's
+     * annotation too.
+     */
     private RevisionStatus initialStatus(PodInfo.TrialInfo trial) {
         PodRevision of = trial.revision();
         RevisionStatus fresh = new RevisionStatus(
@@ -184,7 +191,10 @@ public record RevisionStateMachine(
         };
     }
 
-    /** A busy kubelet may report a crash only after the lost lead has failed the trial. */
+    /**
+     * Corrects the message of a failed trial. A busy kubelet may report a crash only after the lost lead has failed the
+     * trial.
+     */
     private RevisionStatus withLateCause(RevisionStatus failed, LeaderCandidate tried) {
         TrialPod before = Objects.requireNonNull(failed.pod());
         return tried.crashSince(before)
@@ -249,8 +259,9 @@ public record RevisionStateMachine(
     }
 
     /**
-     * If the old revision has not served since the failure, the new one may have made it unusable. It then gets only twice the
-     * time of its own trial, because its limit may allow for long migrations. Otherwise a leader gets that limit, and
+     * Whether the old revision has been unable to serve for so long that the failed one should be tried again. If it
+     * has not served since the failure, the new one may have made it unusable. It then gets only twice the time of its
+     * own trial, because its start timeout may allow for long migrations. Otherwise each leader gets that timeout, and
      * all of them together twice as much.
      */
     private boolean hasFallbackTimedOut(LeaderCandidate old, RevisionStatus failed) {
@@ -273,6 +284,7 @@ public record RevisionStateMachine(
         return history.changedAt().isAfter(failed.since().plus(CRASH_REPORT_DELAY));
     }
 
+    /** Returns the next state of a revision that is on trial, from the state of the pod that is being tried. */
     private RevisionStatus evaluateTrial(RevisionStatus revision, LeaderCandidate tried) {
         TrialPod before = Objects.requireNonNull(revision.pod());
         Optional<String> crash = tried.crashSince(before);
@@ -315,6 +327,7 @@ public record RevisionStateMachine(
                         "its pod has lost the lead, perhaps by a fault of its sidecar or of the nodes");
     }
 
+    /** Ends a trial, and counts that against the revision unless the sidecar has restarted. */
     private RevisionStatus recordCrash(RevisionStatus revision, LeaderCandidate tried, String reason) {
         if (tried.hasLostSidecarSince(Objects.requireNonNull(revision.pod()))) {
             return endTrial(revision, false, 0, "its sidecar has restarted");

@@ -18,13 +18,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next step that follows from a group's {@link RevisionStateMachine}. It uses only moves of the lead and drains, so it can't cause two leaders.
+ * The next step that follows from a group's {@link RevisionStateMachine}. It uses only moves of the lead and drains, so
+ * it can't cause two leaders.
  *
  * <ol>
  *   <li>A change of state is stored before anything is done about it.
  *   <li>The pods of a revision that has passed are told so.
  *   <li>The pod on trial gets the lead. A leader that does not yield, as with an older agent, is drained meanwhile.
- *   <li>Failed revisions and previews are drained while an established pod can lead: one that has passed, or has no trial.
+ *   <li>Failed revisions and previews are drained while an established pod can lead: one that has passed, or has no
+ *       trial.
  *   <li>If the group preempts, pods with a higher priority are drained before they would interrupt a trial.
  *   <li>Between trials, a leader that stays unready hands over to an established pod, if it has asked for that.
  * </ol>
@@ -102,7 +104,10 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
                 .map(candidate -> new Step.Annotate(candidate.pod(), PodTrial.STATE_ANNOTATION, "passed"));
     }
 
-    /** If the lead has just changed, the pod may have led and crashed already. */
+    /**
+     * Whether the kubelet has had time to report a crash. If the lead has just changed, the pod may have led and
+     * crashed already.
+     */
     private boolean isSettled(RevisionStatus trial) {
         Instant changed = revisions.history().leadsSince();
         return !changed.isAfter(trial.since())
@@ -134,7 +139,10 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
                                 transferee.pod(), Optional.of(TrialEvent.ofHandover(leader.pod(), transferee.pod())))));
     }
 
-    /** Drains end first and the leader's begins last, so that the lead goes straight to a pod that should have it. */
+    /**
+     * Finds the next pod to drain or undrain. Drains end first and the leader's begins last, so that the lead goes
+     * straight to a pod that should have it.
+     */
     private Optional<Step> updateDrains(Optional<RevisionStatus> trial) {
         boolean hasEstablished = hasEstablished();
         Optional<LeaderCandidate> tried = trial.flatMap(this::tried);
@@ -154,7 +162,10 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
                         candidate.pod().lead().drainedForTrial() ? "" : "true"));
     }
 
-    /** A drain would take the traffic from a pod that still runs its hook. */
+    /**
+     * Whether this pod must be drained so that the pod on trial can get or keep the lead. A pod with a preStop hook
+     * gets more time, because a drain would take its traffic while the hook still runs.
+     */
     private boolean blocksTrial(LeaderCandidate candidate, LeaderCandidate tried, RevisionStatus trial) {
         PodInfo.LeadInfo lead = candidate.pod().lead();
         return trial.phase().equals(LEADING)

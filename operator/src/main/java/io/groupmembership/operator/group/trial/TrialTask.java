@@ -56,7 +56,10 @@ public record TrialTask(
     private static final Duration STORE_RETRY_DELAY = Duration.ofSeconds(30);
     private static final Decision RECHECK_SOON = new Decision.Nothing(Optional.of(Duration.ofSeconds(1)));
 
-    /** What is lost with the operator. A deletion that it has not seen counts as an eviction. */
+    /**
+     * The state that is kept only in memory, and is lost when the operator restarts. A deletion that the operator has
+     * not seen counts as an eviction.
+     */
     public static final class Memory {
         private final Map<GroupKey, LeaderReadinessHistory> histories = new ConcurrentHashMap<>();
         private final InverseIndex<GroupKey, String> deleted = new InverseIndex<>();

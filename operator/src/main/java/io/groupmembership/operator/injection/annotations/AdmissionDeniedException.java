@@ -1,6 +1,6 @@
 package io.groupmembership.operator.injection.annotations;
 
-/** Carries a {@link AdmissionDenial} from the broken rule to the decision. It never leaves this package. */
+/** Carries an {@link AdmissionDenial} from the broken rule to the decision. */
 public final class AdmissionDeniedException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -86,7 +86,7 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
                         .build()));
     }
 
-    /** Zero unless the pod names one. */
+    /** Returns how long the command may take to pass its first check, or zero if the pod does not say. */
     public static Duration startTime(Map<String, String> annotations) throws AdmissionDeniedException {
         return DurationAnnotation.read(annotations, START).orElse(Duration.ZERO);
     }

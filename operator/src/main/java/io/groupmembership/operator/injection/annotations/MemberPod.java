@@ -31,7 +31,7 @@ public final class MemberPod {
     /** Set by the operator on the pod that leads; its value is the group's name. */
     public static final String LEADER_LABEL = ApiGroup.NAME + "/leader";
 
-    /** The same, but only while that pod should get traffic. */
+    /** Like {@link #LEADER_LABEL}, but present only while that pod should get traffic. */
     public static final String SERVING_LABEL = ApiGroup.NAME + "/serving";
 
     public static final String CLUSTER_ANNOTATION = ApiGroup.NAME + "/cluster";
@@ -41,7 +41,10 @@ public final class MemberPod {
     public static final String CONTAINERS_ANNOTATION = PodRun.CONTAINERS_ANNOTATION;
     public static final String LEAD_ANNOTATION = PodRun.LEAD_ANNOTATION;
 
-    /** The webhook writes this for {@code ready} if the command runs only on the leader: the nodes would wait for it to be ready first. */
+    /**
+     * The webhook writes this for {@code ready} if the command runs only on the leader: the nodes would wait for it to
+     * be ready first.
+     */
     public static final String LEAD_WHILE_READY = "while-ready";
 
     /** A ReplicaSet removes the pods with the lowest cost first. */
@@ -130,7 +133,10 @@ public final class MemberPod {
         return sidecarSetting(pod, variable).isPresent();
     }
 
-    /** Unlike labels and annotations, a container's variables can't change. */
+    /**
+     * Reads an environment variable of the sidecar. Unlike labels and annotations, a container's variables can't
+     * change.
+     */
     public static Optional<String> sidecarSetting(Pod pod, String variable) {
         return sidecar(pod).stream()
                 .flatMap(container -> orEmpty(container.getEnv()).stream())
@@ -209,7 +215,10 @@ public final class MemberPod {
         return map == null ? Map.of() : map;
     }
 
-    /** These values must be exact, without spaces, because nodes and the operator read them unchanged. */
+    /**
+     * Refuses an annotation that has none of these values. Spaces are not stripped, because the nodes and the operator
+     * read the value unchanged.
+     */
     public static void requireOneOf(Map<String, String> annotations, String key, List<String> words)
             throws AdmissionDeniedException {
         String text = annotations.get(key);

@@ -90,7 +90,7 @@ public final class StopAnnotations {
                 "annotation " + key + " must be " + rule + ", not " + AdmissionDenial.quoted(value));
     }
 
-    /** The launcher can't signal a command that has changed its user, unless it has the capability for that. */
+    /** Warns if the command can change its user, and the launcher lacks the capability to signal it then. */
     public static Optional<String> warning(Pod pod) {
         return MemberPod.members(pod).stream()
                 .filter(container -> has(container, "SETUID") && !has(container, "KILL"))
@@ -100,7 +100,7 @@ public final class StopAnnotations {
                                 + " command changes the user, it gets no signal to shut down");
     }
 
-    /** For a capability that container runtimes grant by default. */
+    /** Whether the container has a capability that container runtimes grant by default. */
     private static boolean has(Container container, String capability) {
         return Optional.ofNullable(container.getSecurityContext())
                 .map(SecurityContext::getCapabilities)

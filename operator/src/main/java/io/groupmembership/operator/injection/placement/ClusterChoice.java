@@ -21,10 +21,11 @@ import java.util.stream.Collectors;
  *
  * <ol>
  *   <li>The cluster in the pod's annotation, unless the group has pods in another one.
- *   <li>The cluster of the group's pods. If it takes no more, the pod is refused: in two clusters, a group has two leaders.
+ *   <li>The cluster of the group's pods. If it takes no more, the pod is refused: in two clusters, a group has two
+ *       leaders.
  *   <li>The cluster that the Group names.
- *   <li>The namespace's own cluster, or else the only one of other namespaces. If there are several, or if the group has
- *       members in another, the pod is refused. Members don't decide, because a cluster's owner can make them up.
+ *   <li>The namespace's own cluster, or else the only one of other namespaces. If there are several, or if the group
+ *       has members in another, the pod is refused. Members don't decide, because a cluster's owner can make them up.
  * </ol>
  */
 public final class ClusterChoice {

@@ -33,7 +33,10 @@ public final class PlacementLeases {
     /** Pods that follow each other more quickly share one write. */
     private static final Duration RENEW_AFTER = Duration.ofSeconds(5);
 
-    /** That, the 34 s after which the API server gives up creating a pod, and a margin for clocks. */
+    /**
+     * The sum of {@link #RENEW_AFTER}, the 34 s after which the API server gives up creating a pod, and a margin for
+     * clock skew.
+     */
     static final Duration LEASE_DURATION = Duration.ofSeconds(45);
 
     /** All pods of a group have one cluster, so a large group need not be read whole. */
@@ -49,7 +52,10 @@ public final class PlacementLeases {
         this.clock = clock;
     }
 
-    /** Asks the API server, as does the claim's {@code keep}; both may throw a {@link KubernetesClientException}. */
+    /**
+     * Reads a group's placement from the API server. Both this and the result's {@code tryReserve} may throw a
+     * {@link KubernetesClientException}.
+     */
     public GroupPlacement read(String namespace, String group) {
         Optional<Lease> lease =
                 Optional.ofNullable(leases.withName(name(namespace, group)).get());
@@ -85,7 +91,10 @@ public final class PlacementLeases {
                 .collect(Collectors.toSet());
     }
 
-    /** A pod that is being deleted counts, because it may still lead. One without a sidecar never leads, and follows. */
+    /**
+     * Finds the clusters of the group's existing pods. A pod that is being deleted counts, because it may still lead.
+     * Pods without a sidecar never lead, so they count only if there are no others.
+     */
     private Set<ClusterKey> clustersOfPods(String namespace, String group) {
         List<Pod> pods = client.pods()
                 .inNamespace(namespace)

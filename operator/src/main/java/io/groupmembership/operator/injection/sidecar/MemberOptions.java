@@ -144,7 +144,7 @@ public record MemberOptions(
         }
     }
 
-    /** A sidecar can only notify, because the application's process is not its child. */
+    /** Refuses every value except notify, because the application's process is not a child of the sidecar. */
     private static void checkOnFence(@Nullable String text) throws AdmissionDeniedException {
         if (text == null || text.strip().equals("notify")) {
             return;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a pod must fulfil to get a sidecar: its label is a valid group name, its network and operating system support
- * the sidecar, and no other container uses the sidecar's name or ports.
+ * Checks that a pod can get a sidecar: its label is a valid group name, its network and operating system support the
+ * sidecar, and no other container uses the sidecar's name or ports.
  */
 public final class PodValidator {
     private static final String KUBE_SYSTEM = "kube-system";

@@ -115,7 +115,7 @@ public final class SidecarContainer {
         return variables;
     }
 
-    /** For a user's text, in which Kubernetes must not replace $(NAME). */
+    /** Creates a variable from a user's text, escaped so that Kubernetes does not replace $(NAME) in it. */
     private static EnvVar literal(String name, String text) {
         return value(name, text.replace("$", "$$"));
     }

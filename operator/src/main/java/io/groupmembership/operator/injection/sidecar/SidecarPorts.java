@@ -69,7 +69,10 @@ public record SidecarPorts(int localApi, int heartbeat, boolean onHost) {
         };
     }
 
-    /** On the host, the scheduler keeps other pods away from all of them. */
+    /**
+     * Returns the ports that the container declares. On the host's network that includes the local API, so that the
+     * scheduler keeps pods with the same ports apart.
+     */
     List<ContainerPort> declared() {
         List<ContainerPort> ports = new ArrayList<>(List.of(
                 port(MemberPod.HEARTBEAT_PORT_NAME, heartbeat, "UDP"),

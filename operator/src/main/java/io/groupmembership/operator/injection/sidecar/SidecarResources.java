@@ -115,7 +115,10 @@ public final class SidecarResources {
                         : sum.stripTrailingZeros().toPlainString());
     }
 
-    /** Whether the sidecar's small CPU request was made its limit after the injection. It would take over a minute to join. */
+    /**
+     * Whether the sidecar's small CPU request was made its limit after the injection. It would take over a minute to
+     * join.
+     */
     public static boolean isCpuStarved(ResourceRequirements template, Pod pod) {
         return !orEmpty(template.getLimits()).containsKey("cpu")
                 && MemberPod.sidecar(pod)

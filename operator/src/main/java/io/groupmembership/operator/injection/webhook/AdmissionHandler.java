@@ -124,7 +124,10 @@ final class AdmissionHandler {
                 "NotReady");
     }
 
-    /** Decides again if another pod of the group was quicker. Empty if that keeps happening. */
+    /**
+     * Decides about the pod and reserves its cluster. It retries if another pod of the group reserved one first, and
+     * returns empty if that keeps happening.
+     */
     private Optional<InjectionDecision> decide(Pod pod, Result.Known known, boolean dryRun) {
         Optional<String> group =
                 MemberPod.group(pod).filter(name -> Names.groupProblem(name).isEmpty());
@@ -199,7 +202,9 @@ final class AdmissionHandler {
         };
     }
 
-    /** A pod that a controller creates has only the prefix of its name at this point. */
+    /**
+     * Returns the pod's name for logs. A pod that a controller creates has only the prefix of its name at this point.
+     */
     private static String name(JsonNode pod) {
         JsonNode metadata = pod.path("metadata");
         String name = metadata.path("name").asText();

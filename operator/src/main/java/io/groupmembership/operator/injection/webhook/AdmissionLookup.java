@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Provides what a decision needs to know about the Kubernetes cluster. */
+/** Looks up what the webhook needs to decide about a pod: its namespace, its group, and the clusters. */
 public interface AdmissionLookup {
     /** What is known at the moment. */
     sealed interface Result {
@@ -41,13 +41,13 @@ public interface AdmissionLookup {
 
     Result read(String namespace);
 
-    /** As {@link PlacementLeases#read}. */
+    /** Reads which clusters the group's pods use: see {@link PlacementLeases#read}. */
     GroupPlacement placement(String namespace, String group);
 
     /** Why {@link #read} can't answer yet; empty once it can. */
     Optional<String> notReady();
 
-    /** For a process that is not a webhook. */
+    /** Returns a lookup that never becomes ready, for a process that is not a webhook. */
     static AdmissionLookup closed(String reason) {
         return new AdmissionLookup() {
             @Override

@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Lists and watches clusters, namespaces and groups. Until the lists are complete it returns {@code Unknown}. Afterwards it
- * answers from memory, even while the API server is unreachable. It asks the API server for claims, and for unknown
- * namespaces, because pods are often created right after their namespace.
+ * Lists and watches clusters, namespaces and groups. Until the lists are complete it returns {@code Unknown}.
+ * Afterwards it answers from memory, even while the API server is unreachable. It asks the API server for placements,
+ * and for unknown namespaces, because pods are often created right after their namespace.
  */
 public final class InformerAdmissionLookup implements AdmissionLookup, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(InformerAdmissionLookup.class);

@@ -38,13 +38,15 @@ import java.util.stream.Stream;
  * Decides about a pod that is being created, only from the pod, its namespace, its group and the clusters.
  *
  * <ol>
- *   <li>A pod without our label, a pod in {@code kube-system} unless that is allowed, and the mirror of a static pod are never changed.
+ *   <li>A pod without our label, a pod in {@code kube-system} unless that is allowed, and the mirror of a static pod
+ *       are never changed.
  *   <li>A pod that already has our sidecar is left as it is, if its cluster still accepts it: the pod may be a copy, or
- *       come from a backup. A {@link RestoredPod} may need more. The sidecar's place among the init containers does not matter. We put it first. If another
- *       webhook then puts a container in front (a mesh's proxy, network setup), it stays there, because two webhooks
- *       that both insist on being first would never settle. The application's own containers can't get in front,
- *       because they were in the pod before the sidecar.
- *   <li>A pod that breaks a rule of {@link PodValidator}, {@link MemberOptions}, {@link WhileLeaderValidator} or {@link ClusterChoice} is refused.
+ *       come from a backup. A {@link RestoredPod} may need more. The sidecar's place among the init containers does not
+ *       matter. We put it first. If another webhook then puts a container in front (a mesh's proxy, network setup), it
+ *       stays there, because two webhooks that both insist on being first would never settle. The application's own
+ *       containers can't get in front, because they were in the pod before the sidecar.
+ *   <li>A pod that breaks a rule of {@link PodValidator}, {@link MemberOptions}, {@link WhileLeaderValidator} or
+ *       {@link ClusterChoice} is refused.
  *   <li>All others get a sidecar, and the {@link LauncherInjection} if they ask for it.
  * </ol>
  */
@@ -193,7 +195,10 @@ public sealed interface InjectionDecision {
                         .toList());
     }
 
-    /** A pod on the host's network usually lacks the cluster's DNS. An alias keeps the name that TLS verifies. */
+    /**
+     * Returns a host alias for the nodes' Service, if the pod needs one. A pod on the host's network usually lacks the
+     * cluster's DNS. An alias keeps the name that TLS verifies.
+     */
     private static Optional<HostAlias> nodesAlias(Pod pod, ClusterKey cluster, AdmissionLookup.Result.Known known)
             throws AdmissionDeniedException {
         PodSpec spec = MemberPod.spec(pod);

@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 
 /**
  * Narrows a Service to the leader of a group, if its owner asks for that by a label or an annotation. This is done at
- * each write, because a patch would make us an owner of the selector, and Helm's next upgrade would fail with a conflict.
+ * each write, because a patch would make us an owner of the selector, and Helm's next upgrade would fail with a
+ * conflict.
  *
  * <p>A leader on trial serves although its pod is not ready. So the operator's label alone decides, and the Service
  * publishes addresses that are not ready.
  */
 public final class LeaderServiceMutator {
-    /** Its value is the name of the group. */
+    /** The label or annotation that requests this. Its value is the name of the group. */
     public static final String KEY = ApiGroup.NAME + "/leader-of";
 
     private static final String PUBLISH = "publishNotReadyAddresses";

@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * Converts a plan to a JSON patch (RFC 6902). For a new pod, it adds the sidecar and what that needs, and
- * replaces nothing but probes, preStop hooks and the pod's own resources. It is based on the original JSON, so fields that our model does not know are kept.
+ * Converts a plan to a JSON patch (RFC 6902). For a new pod, it adds the sidecar and what that needs, and replaces
+ * nothing but probes, preStop hooks and the pod's own resources. It is based on the original JSON, so fields that our
+ * model does not know are kept.
  */
 final class PodMutator {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -22,7 +22,7 @@ import java.util.Set;
  * @param warnings shown to the user who creates the pod
  */
 public record RestoredPod(ClusterKey cluster, Optional<ClusterKey> former, List<String> warnings) {
-    /** Empty if the pod can stay as it is, and its cluster accepts it. */
+    /** Returns empty if the pod can stay as it is, and throws if its cluster does not accept it. */
     static Optional<RestoredPod> of(Pod pod, PodNamespace namespace, List<GroupMembershipCluster> clusters)
             throws AdmissionDeniedException {
         Optional<ClusterKey> own = MemberPod.cluster(pod, namespace.name())

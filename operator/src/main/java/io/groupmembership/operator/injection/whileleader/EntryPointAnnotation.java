@@ -65,7 +65,10 @@ final class EntryPointAnnotation {
         return commands;
     }
 
-    /** Empty if it is not a command. Kubernetes replaces $(NAME) in a command, but not in an ENTRYPOINT. */
+    /**
+     * Converts a JSON list to a command, or to an empty list if it is invalid. It escapes $, because Kubernetes
+     * replaces $(NAME) in a command, but not in an ENTRYPOINT.
+     */
     private static List<String> words(JsonNode list) {
         return list.isArray()
                         && list.valueStream().allMatch(JsonNode::isTextual)

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * and the launcher goes in front of the command.
  */
 public final class LauncherInjection {
-    /** Of the volume, and of the init container that filled it in earlier releases. */
+    /** The name of the volume, and of the init container that filled it in earlier releases. */
     public static final String NAME = "groupmembership-launcher";
 
     private static final String IN_IMAGE = "/app/gm-launcher";
@@ -28,14 +28,20 @@ public final class LauncherInjection {
 
     private LauncherInjection() {}
 
-    /** Also looks at the arguments, because another webhook may have put its own program in front. */
+    /**
+     * Whether the container runs the launcher. Also looks at the arguments, because another webhook may have put its
+     * own program in front.
+     */
     public static boolean isIn(Container container) {
         return Stream.of(container.getCommand(), container.getArgs())
                 .filter(Objects::nonNull)
                 .anyMatch(words -> words.contains(PATH));
     }
 
-    /** The kubelet starts no other container before this hook has ended. An init container would cost a second more. */
+    /**
+     * Returns the sidecar's postStart hook, which copies the launcher into the volume. The kubelet starts no other
+     * container before this hook has ended. An init container would cost a second more.
+     */
     public static Lifecycle installer() {
         return new LifecycleBuilder()
                 .withNewPostStart()
@@ -47,7 +53,7 @@ public final class LauncherInjection {
     }
 
     /**
-     * Goes in front of the container's command.
+     * Returns the launcher's command line, which goes in front of the container's command.
      *
      * @param probe the arguments for the probes at each start; may be empty
      * @param hook the arguments for the preStop hook; may be empty
@@ -101,7 +107,10 @@ public final class LauncherInjection {
         return image.replaceFirst("@.*", "").replaceFirst(".*/", "").replaceFirst("[^:]*", "");
     }
 
-    /** In memory, because the cluster autoscaler does not move pods with other local storage. */
+    /**
+     * Returns the launcher's volume. It is in memory, because the cluster autoscaler does not move pods with other
+     * local storage.
+     */
     public static Volume volume() {
         return new VolumeBuilder()
                 .withName(NAME)

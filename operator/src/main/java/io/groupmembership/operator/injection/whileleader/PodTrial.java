@@ -49,7 +49,7 @@ public record PodTrial(Duration time, Duration timeout) {
     private static final Duration MIN_MARGIN = Duration.ofSeconds(5);
 
     /**
-     * The terms for a new pod, whether or not it {@link #isEnabled}.
+     * Reads the times of a new pod's trial, whether or not the trial {@link #isEnabled}.
      *
      * @param delay before its last probe begins
      * @param startTime what the pod allows for a good start
@@ -80,13 +80,16 @@ public record PodTrial(Duration time, Duration timeout) {
                         .equals("true");
     }
 
-    /** Argo Rollouts starts previews and canaries, which must not do production's work. */
+    /**
+     * Whether the pod is a preview although it has no annotation. Argo Rollouts starts previews and canaries, which
+     * must not do production's work.
+     */
     static boolean isPreviewByDefault(Pod pod) {
         return MemberPod.labels(pod).containsKey(PodRevision.ARGO_LABEL)
                 && !MemberPod.annotations(pod).containsKey(SWITCH_ANNOTATION);
     }
 
-    /** For an injected pod. */
+    /** Whether an injected pod is a preview: its revision leads only once the pods of the present one are gone. */
     public static boolean isPreview(Pod pod) {
         return WAIT.equals(MemberPod.annotations(pod).get(SWITCH_ANNOTATION))
                 && MemberPod.runsWhileLeader(pod)
@@ -120,7 +123,7 @@ public record PodTrial(Duration time, Duration timeout) {
         }
     }
 
-    /** For a pod that could have a trial, and whose author has not decided. */
+    /** Returns a warning if the pod could have a trial, but has none, and its author has not opted out. */
     static Optional<String> warning(Pod pod, boolean hasTrial) {
         return hasTrial
                         || PodRevision.of(pod).isEmpty()

@@ -23,10 +23,10 @@ import java.util.TreeMap;
 public record PreStopHookRewrite(List<ProbeRewrite.OriginalProbe> declared, Map<String, List<String>> arguments) {
     static final PreStopHookRewrite NONE = new PreStopHookRewrite(List.of(), Map.of());
 
-    /** The longest grace time, which is what ends a hook. */
+    /** This equals the maximum grace time, because it is the grace time that ends a hook. */
     private static final int TIMEOUT_SECONDS = 86_400;
 
-    /** A hook that can't be forwarded is left to the kubelet. */
+    /** Rewrites the hooks of the member's containers. A hook that can't be forwarded is left to the kubelet. */
     static PreStopHookRewrite of(Pod pod) {
         List<ProbeRewrite.OriginalProbe> declared = new ArrayList<>();
         Map<String, List<String>> arguments = new TreeMap<>();

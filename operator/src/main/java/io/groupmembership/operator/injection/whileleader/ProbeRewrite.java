@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Points the probes of containers that stand by at the sidecar, which knows whether the command runs. The kubelet still
- * counts the failures. A startup probe takes the place of the liveness probe at the start of each run, because the kubelet
- * would run it only once.
+ * counts the failures. A startup probe takes the place of the liveness probe at the start of each run, because the
+ * kubelet would run it only once.
  *
  * <p>The pod's other containers may depend on the command, so their probes are forwarded too, if possible.
  *
@@ -51,14 +51,19 @@ public record ProbeRewrite(
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
 
-    /** For the way through the sidecar, which keeps the declared limit itself. */
+    /**
+     * This is added to the kubelet's timeout for the detour through the sidecar, which enforces the original timeout.
+     */
     private static final int EXTRA_SECONDS = 2;
 
     private static final int DEFAULT_FAILURES = 3;
     private static final Set<String> MESH_PROXIES = Set.of("istio-proxy", "linkerd-proxy");
     private static final Set<String> KNOWN_FIELDS = Set.of("host", "httpHeaders", "path", "port", "scheme");
 
-    /** Times are seconds. A command has no scheme. The member's readiness does not wait for an optional one. */
+    /**
+     * A probe as the pod declared it, which the sidecar reads as JSON. Times are in seconds. An exec probe has no
+     * scheme. The member's readiness does not wait for an optional probe.
+     */
     record OriginalProbe(
             String container,
             String kind,
@@ -122,7 +127,9 @@ public record ProbeRewrite(
         return probes;
     }
 
-    /** A probe that was added after the injection. Its target may differ from ours: Istio points it at its proxy. */
+    /**
+     * Finds a probe that was added after the injection. Its target may differ from ours: Istio points it at its proxy.
+     */
     static Optional<String> notForwarded(Pod pod, Container container) {
         String known = MemberPod.sidecarSetting(pod, MemberPod.PROBES_VARIABLE).orElse("");
         Predicate<String> isKnown =
@@ -199,7 +206,7 @@ public record ProbeRewrite(
         }
     }
 
-    /** A name counts only in the probe's own container. */
+    /** Resolves the probe's port to a number. A port name is looked up only in the probe's own container. */
     private static @Nullable Integer port(@Nullable IntOrString port, Container container, Consumer<String> problems) {
         String text = port == null ? "" : String.valueOf(port.getValue());
         Optional<Integer> number = MemberPod.orEmpty(container.getPorts()).stream()
@@ -219,7 +226,7 @@ public record ProbeRewrite(
         return number.orElse(null);
     }
 
-    /** With its query, and escaped as in a request. */
+    /** Returns the path with its query, escaped as in an HTTP request. */
     private static String path(String text) {
         StringBuilder path = new StringBuilder(text.startsWith("/") ? "" : "/");
         String plain = text.replaceFirst("(?s)#.*", "").replaceAll("%(?!\\p{XDigit}{2})", "%25");
@@ -296,7 +303,7 @@ public record ProbeRewrite(
         return value == null || value == 0 ? defaultValue : value;
     }
 
-    /** The sidecar's variables. */
+    /** Returns the environment variables that pass these probes to the sidecar. */
     static SequencedMap<String, String> settings(String variable, List<OriginalProbe> declared) {
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         if (!declared.isEmpty()) {

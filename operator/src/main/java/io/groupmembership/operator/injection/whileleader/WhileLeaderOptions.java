@@ -54,7 +54,7 @@ public record WhileLeaderOptions(
             .toList();
 
     /**
-     * Empty for a pod whose command always runs.
+     * Reads and validates the options. Returns empty for a pod whose command always runs.
      *
      * @param hasCurrentSidecar false if the sidecar's image may be of an earlier release
      */
@@ -132,7 +132,10 @@ public record WhileLeaderOptions(
         }
     }
 
-    /** Launchers wait for the sidecar themselves, and sooner than the kubelet would. */
+    /**
+     * Whether the pod starts nothing but launchers. The sidecar then needs no startup probe: launchers wait for it
+     * themselves, and notice it sooner than the kubelet would.
+     */
     public boolean startsOnlyLaunchers(Pod pod) {
         return probes.declared().isEmpty()
                 && MemberPod.initContainers(pod).isEmpty()
@@ -178,7 +181,7 @@ public record WhileLeaderOptions(
                         + ", and a sidecar image with the tag of the operator's release");
     }
 
-    /** The claim may not exist yet, so its access mode is unknown. */
+    /** Warns of any PVC that the member mounts. The PVC may not exist yet, so its access mode is unknown. */
     private static Optional<String> pvcWarning(Pod pod) {
         Set<String> mounted = MemberPod.members(pod).stream()
                 .flatMap(container -> MemberPod.orEmpty(container.getVolumeMounts()).stream())
@@ -192,7 +195,10 @@ public record WhileLeaderOptions(
                                 + " has a claim: if that is ReadWriteOnce, a standby can start only on the leader's machine. If each pod has its own, the data does not follow the lead");
     }
 
-    /** Only a warning, because the group may get a policy of its own. */
+    /**
+     * Warns if the stop time does not fit the cluster's heartbeat. That is no error, because the group may get a policy
+     * of its own.
+     */
     public Optional<String> stopTimeWarning(Heartbeat ofCluster) {
         long intervalNanos =
                 Duration.ofMillis(ofCluster.intervalMillisOrDefault()).toNanos();

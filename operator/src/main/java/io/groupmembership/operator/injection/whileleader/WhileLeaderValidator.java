@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a pod must fulfil to run its command only while it leads. A refusal names all problems at once. */
+/** Checks that a pod can run its command only while it leads. A refusal names all problems at once. */
 public final class WhileLeaderValidator {
     private WhileLeaderValidator() {}
 
     /**
-     * For a pod that is about to get the launcher.
+     * Checks a pod that is about to get the launcher.
      *
      * @param found the problems of its probes and its command
      */
@@ -35,8 +35,8 @@ public final class WhileLeaderValidator {
     }
 
     /**
-     * For a pod that has its sidecar already: another webhook has changed it, or it is a copy. Without the launcher, its
-     * command would run beside the leader's.
+     * Checks a pod that has its sidecar already: another webhook has changed it, or it is a copy. Without the launcher,
+     * its command would run beside the leader's.
      */
     public static void checkInjected(Pod pod) throws AdmissionDeniedException {
         if (!MemberPod.annotations(pod).containsKey(MemberPod.RUN_ANNOTATION) && !MemberPod.runsWhileLeader(pod)) {
