@@ -32,8 +32,7 @@ record ServingCertificate(KeyedCertificate certificate, List<X509Certificate> bu
     /** Whether clients that trust these CAs accept the certificate now, for all names of its subject. */
     boolean isAccepted(List<X509Certificate> trusted, CertificateSpec.Subject subject, Instant now) {
         X509Certificate leaf = certificate.certificate();
-        return !now.isBefore(leaf.getNotBefore().toInstant())
-                && now.isBefore(leaf.getNotAfter().toInstant())
+        return isValid(leaf, now)
                 && hosts(leaf).containsAll(subject.dnsNames())
                 && trusted.stream().anyMatch(authority -> isValid(authority, now) && isIssuedBy(authority));
     }

@@ -53,9 +53,16 @@ public final class ClusterStatusFactory {
             Instant now) {
         Optional<RaftState> leader = observed.leader();
         List<String> distinct = images.stream().distinct().toList();
-        return before.toBuilder()
+        List<Finding> findings = List.of(
+                ready(observed, step, obstacle),
+                formed(before, observed),
+                scaling(step),
+                refused(step, warnings),
+                dataLost(step),
+                quorum(observed, step),
+                sharedMachine(observed));
+        return with(before, findings, generation, now).toBuilder()
                 .observedGeneration(generation)
-                .conditions(conditions(before, observed, step, obstacle, warnings, generation, now))
                 .replicas(observed.nodes().size())
                 .readyReplicas(observed.readyVoters())
                 .selector(observed.names().selectorText())
@@ -164,28 +171,6 @@ public final class ClusterStatusFactory {
                                     ? refusal.message()
                                     : null);
                 });
-    }
-
-    private static List<Condition> conditions(
-            GroupMembershipClusterStatus before,
-            ClusterObservation observed,
-            ClusterStep step,
-            Optional<String> obstacle,
-            List<ClusterWarning> warnings,
-            long generation,
-            Instant now) {
-        List<Condition> conditions = before.conditions();
-        for (Finding finding : List.of(
-                ready(observed, step, obstacle),
-                formed(before, observed),
-                scaling(step),
-                refused(step, warnings),
-                dataLost(step),
-                quorum(observed, step),
-                sharedMachine(observed))) {
-            conditions = Conditions.with(conditions, finding, generation, now);
-        }
-        return conditions;
     }
 
     private static Finding ready(ClusterObservation observed, ClusterStep step, Optional<String> obstacle) {

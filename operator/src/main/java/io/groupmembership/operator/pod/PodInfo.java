@@ -153,9 +153,9 @@ public record PodInfo(
     public Optional<String> run() {
         Map<String, String> ids = new LinkedHashMap<>();
         for (String name : containers.memberNames) {
-            Optional<ContainerInfo> running = containers.all.stream()
-                    .filter(container -> !container.sidecar()
-                            && container.name().equals(name)
+            Optional<ContainerInfo> running = containers
+                    .ofMember()
+                    .filter(container -> container.name().equals(name)
                             && container.state() instanceof ContainerState.Running
                             && !container.containerId().isEmpty())
                     .findFirst();

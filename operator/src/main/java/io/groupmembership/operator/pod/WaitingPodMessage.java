@@ -1,6 +1,7 @@
 package io.groupmembership.operator.pod;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.operator.injection.annotations.MemberPod;
@@ -67,9 +68,8 @@ public record WaitingPodMessage(String reason, String message) {
         if (cluster.isEmpty()) {
             return name + " does not exist";
         }
-        Optional<Condition> ready = cluster.get().getStatus().conditions().stream()
-                .filter(condition -> GroupMembershipClusterStatus.READY.equals(condition.getType()))
-                .findFirst();
+        Optional<Condition> ready =
+                Conditions.find(cluster.get().getStatus().conditions(), GroupMembershipClusterStatus.READY);
         if (ready.filter(condition -> "True".equals(condition.getStatus())).isPresent()) {
             return name + " is ready, but the pod has not joined: see " + logCommand;
         }

@@ -1,15 +1,14 @@
 package io.groupmembership.operator.cluster.manifests;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.operator.kubernetes.VolumeMounts;
 import java.util.Base64;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -59,17 +58,10 @@ public final class HeartbeatSecret {
 
     /** Tells a node the path of the file. */
     static EnvVar setting() {
-        return new EnvVarBuilder()
-                .withName("GM_SECRETS_FILE")
-                .withValue(DIRECTORY + "/" + KEY)
-                .build();
+        return new EnvVar("GM_SECRETS_FILE", DIRECTORY + "/" + KEY, null);
     }
 
     static VolumeMount mount() {
-        return new VolumeMountBuilder()
-                .withName(VOLUME)
-                .withMountPath(DIRECTORY)
-                .withReadOnly(true)
-                .build();
+        return VolumeMounts.readOnly(VOLUME, DIRECTORY);
     }
 }

@@ -128,13 +128,7 @@ public final class NodeManifests {
                 .withClusterIP("None")
                 .withPublishNotReadyAddresses(true)
                 .withSelector(names.selector())
-                .withPorts(
-                        port("http", ClusterNames.PORTS.http(), "TCP"),
-                        port("peer", ClusterNames.PORTS.peer(), "TCP"),
-                        port("client", ClusterNames.PORTS.client(), "TCP"),
-                        port("heartbeat", ClusterNames.PORTS.udp(), "UDP"),
-                        port("admin", ClusterNames.PORTS.admin(), "TCP"),
-                        port("raft-admin", ClusterNames.PORTS.raftAdmin(), "TCP"))
+                .withPorts(nodePorts())
                 .endSpec()
                 .build();
     }
@@ -160,6 +154,16 @@ public final class NodeManifests {
             case NODE_PORT -> "NodePort";
             case LOAD_BALANCER -> "LoadBalancer";
         };
+    }
+
+    private static List<ServicePort> nodePorts() {
+        return List.of(
+                port("http", ClusterNames.PORTS.http(), "TCP"),
+                port("peer", ClusterNames.PORTS.peer(), "TCP"),
+                port("client", ClusterNames.PORTS.client(), "TCP"),
+                port("heartbeat", ClusterNames.PORTS.udp(), "UDP"),
+                port("admin", ClusterNames.PORTS.admin(), "TCP"),
+                port("raft-admin", ClusterNames.PORTS.raftAdmin(), "TCP"));
     }
 
     private static ServicePort port(String name, int port, String protocol) {
@@ -365,21 +369,18 @@ public final class NodeManifests {
                 .withImagePullPolicy(defaultImage
                         .policy(spec.image(), spec.imagePullPolicyOrDefault())
                         .value())
-                .withPorts(containerPorts())
+                .withPorts(
+                        nodePorts().stream().map(NodeManifests::containerPort).toList())
                 .addNewEnv()
                 .withName("GM_NODE_ID")
                 .withNewValueFrom()
-                .withNewFieldRef()
-                .withFieldPath("metadata.name")
-                .endFieldRef()
+                .withNewFieldRef(null, "metadata.name")
                 .endValueFrom()
                 .endEnv()
                 .addNewEnv()
                 .withName("GROUPMEMBERSHIP_NAMESPACE")
                 .withNewValueFrom()
-                .withNewFieldRef()
-                .withFieldPath("metadata.namespace")
-                .endFieldRef()
+                .withNewFieldRef(null, "metadata.namespace")
                 .endValueFrom()
                 .endEnv()
                 .addNewEnv()
@@ -462,21 +463,11 @@ public final class NodeManifests {
                         .toList();
     }
 
-    private static List<ContainerPort> containerPorts() {
-        return List.of(
-                containerPort("http", ClusterNames.PORTS.http(), "TCP"),
-                containerPort("peer", ClusterNames.PORTS.peer(), "TCP"),
-                containerPort("client", ClusterNames.PORTS.client(), "TCP"),
-                containerPort("heartbeat", ClusterNames.PORTS.udp(), "UDP"),
-                containerPort("admin", ClusterNames.PORTS.admin(), "TCP"),
-                containerPort("raft-admin", ClusterNames.PORTS.raftAdmin(), "TCP"));
-    }
-
-    private static ContainerPort containerPort(String name, int port, String protocol) {
+    private static ContainerPort containerPort(ServicePort port) {
         return new ContainerPortBuilder()
-                .withName(name)
-                .withContainerPort(port)
-                .withProtocol(protocol)
+                .withName(port.getName())
+                .withContainerPort(port.getPort())
+                .withProtocol(port.getProtocol())
                 .build();
     }
 

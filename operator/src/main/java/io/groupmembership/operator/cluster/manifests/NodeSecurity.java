@@ -8,13 +8,13 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.groupmembership.crds.AllowedNamespaces;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.Security;
 import io.groupmembership.operator.certificate.CertificateMigration;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.kubernetes.VolumeMounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,19 +93,11 @@ final class NodeSecurity {
     List<VolumeMount> mounts() {
         List<VolumeMount> mounts = new ArrayList<>();
         if (security.usesTls()) {
-            mounts.add(mount("tls", TLS));
+            mounts.add(VolumeMounts.readOnly("tls", TLS));
         }
         // with open access too: nodes read the pods of members
-        mounts.add(mount("kubernetes", KUBERNETES));
+        mounts.add(VolumeMounts.readOnly("kubernetes", KUBERNETES));
         return mounts;
-    }
-
-    private static VolumeMount mount(String name, String path) {
-        return new VolumeMountBuilder()
-                .withName(name)
-                .withMountPath(path)
-                .withReadOnly(true)
-                .build();
     }
 
     List<Volume> volumes() {
@@ -167,10 +159,7 @@ final class NodeSecurity {
                 .addNewSource()
                 .withNewConfigMap()
                 .withName("kube-root-ca.crt")
-                .addNewItem()
-                .withKey("ca.crt")
-                .withPath("ca.crt")
-                .endItem()
+                .withItems(file("ca.crt"))
                 .endConfigMap()
                 .endSource()
                 .addNewSource()

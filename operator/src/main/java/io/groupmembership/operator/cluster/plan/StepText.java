@@ -9,22 +9,7 @@ public final class StepText {
         return switch (step) {
             case ClusterStep.Wait wait -> wait.reason();
             case ClusterStep.Refuse refusal -> refusal.reason();
-            case ClusterStep.DrawHeartbeatSecret _,
-                    ClusterStep.DropClaim _,
-                    ClusterStep.DropStatefulSet _,
-                    ClusterStep.RaiseReplicas _,
-                    ClusterStep.RecordIdentity _,
-                    ClusterStep.Form _,
-                    ClusterStep.RecordRecovery _,
-                    ClusterStep.Recover _,
-                    ClusterStep.ForgetRecovery _,
-                    ClusterStep.Configure _,
-                    ClusterStep.MoveLeadership _,
-                    ClusterStep.LowerReplicas _,
-                    ClusterStep.DeleteVolume _,
-                    ClusterStep.GrowVolume _,
-                    ClusterStep.RestartPod _,
-                    ClusterStep.Done _ -> step.getClass().getSimpleName();
+            default -> step.getClass().getSimpleName();
         };
     }
 

@@ -17,6 +17,8 @@ import io.groupmembership.operator.kubernetes.ServerSideApply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Writes {@code Group} objects, but never their spec. Status and claim use server-side apply, bound to the object's
@@ -37,14 +39,7 @@ public final class GroupWriter {
     public Optional<Group> create(GroupKey key) {
         Group group = Group.of(key.namespace(), key.name(), GroupSpec.EMPTY);
         group.getMetadata().setAnnotations(Map.of(ApiGroup.AUTO_CREATED_ANNOTATION, "true"));
-        try {
-            return Optional.of(kubernetes.resource(group).create());
-        } catch (KubernetesClientException e) {
-            if (e.getCode() == CONFLICT) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return tolerating(Set.of(CONFLICT), () -> kubernetes.resource(group).create());
     }
 
     /**
@@ -56,14 +51,9 @@ public final class GroupWriter {
         Group group = stub(object);
         group.getMetadata().setResourceVersion(object.resourceVersion());
         group.setStatus(GroupStatus.builder().cluster(cluster.toString()).build());
-        try {
-            return Optional.of(kubernetes.resource(group).subresource("status").patch(ServerSideApply.FORCED));
-        } catch (KubernetesClientException e) {
-            if (e.getCode() == CONFLICT || e.getCode() == NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return tolerating(
+                Set.of(CONFLICT, NOT_FOUND),
+                () -> kubernetes.resource(group).subresource("status").patch(ServerSideApply.FORCED));
     }
 
     public Group dropOldLabel(GroupObject object) {
@@ -136,19 +126,14 @@ public final class GroupWriter {
                 Map.of("resourceVersion", object.resourceVersion()),
                 "status",
                 Map.of("revisions", revisions));
-        try {
-            return Optional.of(kubernetes
-                    .resource(stub(object))
-                    .subresource("status")
-                    .patch(
-                            PatchContext.of(PatchType.JSON_MERGE),
-                            kubernetes.getKubernetesSerialization().asJson(patch)));
-        } catch (KubernetesClientException e) {
-            if (e.getCode() == CONFLICT || e.getCode() == NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return tolerating(
+                Set.of(CONFLICT, NOT_FOUND),
+                () -> kubernetes
+                        .resource(stub(object))
+                        .subresource("status")
+                        .patch(
+                                PatchContext.of(PatchType.JSON_MERGE),
+                                kubernetes.getKubernetesSerialization().asJson(patch)));
     }
 
     /** Deletes the object only if it has not changed since it was read. */
@@ -173,5 +158,17 @@ public final class GroupWriter {
                 .withUid(object.uid())
                 .build());
         return group;
+    }
+
+    /** Runs a write, and returns empty if it fails with one of these HTTP statuses. */
+    private static Optional<Group> tolerating(Set<Integer> statuses, Supplier<Group> write) {
+        try {
+            return Optional.of(write.get());
+        } catch (KubernetesClientException e) {
+            if (statuses.contains(e.getCode())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 }

@@ -211,7 +211,7 @@ public final class MemberPod {
         return list == null ? List.of() : list;
     }
 
-    private static Map<String, String> orEmpty(@Nullable Map<String, String> map) {
+    public static <V> Map<String, V> orEmpty(@Nullable Map<String, V> map) {
         return map == null ? Map.of() : map;
     }
 

@@ -1,8 +1,9 @@
 package io.groupmembership.operator.injection.placement;
 
+import static io.groupmembership.operator.injection.annotations.MemberPod.orEmpty;
+
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The properties of a pod's namespace that matter for injection. */
 public record PodNamespace(String name, Map<String, String> labels, Map<String, String> annotations) {
@@ -16,9 +17,5 @@ public record PodNamespace(String name, Map<String, String> labels, Map<String, 
                 namespace.getMetadata().getName(),
                 orEmpty(namespace.getMetadata().getLabels()),
                 orEmpty(namespace.getMetadata().getAnnotations()));
-    }
-
-    private static Map<String, String> orEmpty(@Nullable Map<String, String> map) {
-        return map == null ? Map.of() : map;
     }
 }

@@ -128,10 +128,7 @@ public final class SidecarContainer {
         return new EnvVarBuilder()
                 .withName(name)
                 .withNewValueFrom()
-                .withNewFieldRef()
-                .withApiVersion("v1")
-                .withFieldPath(path)
-                .endFieldRef()
+                .withNewFieldRef("v1", path)
                 .endValueFrom()
                 .build();
     }

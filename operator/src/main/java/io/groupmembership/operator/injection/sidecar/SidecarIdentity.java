@@ -1,15 +1,14 @@
 package io.groupmembership.operator.injection.sidecar;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.crds.Security;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.kubernetes.VolumeMounts;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,20 +45,11 @@ public record SidecarIdentity(Optional<String> caConfigMap) {
     }
 
     private static EnvVar setting(String name, String file) {
-        return new EnvVarBuilder()
-                .withName(name)
-                .withValue(DIRECTORY + "/" + file)
-                .build();
+        return new EnvVar(name, DIRECTORY + "/" + file, null);
     }
 
     Optional<VolumeMount> mount() {
-        return caConfigMap.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new VolumeMountBuilder()
-                        .withName(VOLUME)
-                        .withMountPath(DIRECTORY)
-                        .withReadOnly(true)
-                        .build());
+        return caConfigMap.isEmpty() ? Optional.empty() : Optional.of(VolumeMounts.readOnly(VOLUME, DIRECTORY));
     }
 
     public Optional<Volume> volume() {

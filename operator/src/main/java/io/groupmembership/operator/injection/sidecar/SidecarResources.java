@@ -1,5 +1,7 @@
 package io.groupmembership.operator.injection.sidecar;
 
+import static io.groupmembership.operator.injection.annotations.MemberPod.orEmpty;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -14,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sidecar's resource requests and limits: the cluster's template, adjusted so that quotas accept the pod and its
@@ -142,9 +143,5 @@ public final class SidecarResources {
         Quantity request = orEmpty(resources.getRequests()).get(resource);
         return limit != null
                 && (request == null || limit.getNumericalAmount().compareTo(request.getNumericalAmount()) == 0);
-    }
-
-    private static Map<String, Quantity> orEmpty(@Nullable Map<String, Quantity> map) {
-        return map == null ? Map.of() : map;
     }
 }

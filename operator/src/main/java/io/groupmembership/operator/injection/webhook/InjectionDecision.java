@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.Heartbeat;
@@ -223,9 +224,8 @@ public sealed interface InjectionDecision {
     }
 
     private static Optional<String> notReadyWarning(ClusterKey key, GroupMembershipCluster cluster) {
-        Optional<Condition> ready = cluster.getStatus().conditions().stream()
-                .filter(condition -> GroupMembershipClusterStatus.READY.equals(condition.getType()))
-                .findFirst();
+        Optional<Condition> ready =
+                Conditions.find(cluster.getStatus().conditions(), GroupMembershipClusterStatus.READY);
         return ready.filter(condition -> "True".equals(condition.getStatus())).isPresent()
                 ? Optional.empty()
                 : Optional.of("GroupMembershipCluster " + key + " is not ready"

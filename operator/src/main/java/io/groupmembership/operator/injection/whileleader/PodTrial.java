@@ -4,12 +4,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
 import io.groupmembership.operator.injection.annotations.AdmissionDeniedException;
 import io.groupmembership.operator.injection.annotations.DurationAnnotation;
 import io.groupmembership.operator.injection.annotations.MemberPod;
+import io.groupmembership.operator.kubernetes.VolumeMounts;
 import io.groupmembership.protocol.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -148,20 +148,13 @@ public record PodTrial(Duration time, Duration timeout) {
                 .withNewDownwardAPI()
                 .addNewItem()
                 .withPath("state")
-                .withNewFieldRef()
-                .withApiVersion("v1")
-                .withFieldPath("metadata.annotations['" + STATE_ANNOTATION + "']")
-                .endFieldRef()
+                .withNewFieldRef("v1", "metadata.annotations['" + STATE_ANNOTATION + "']")
                 .endItem()
                 .endDownwardAPI()
                 .build();
     }
 
     public static VolumeMount mount() {
-        return new VolumeMountBuilder()
-                .withName(NAME)
-                .withMountPath(DIRECTORY)
-                .withReadOnly(true)
-                .build();
+        return VolumeMounts.readOnly(NAME, DIRECTORY);
     }
 }
