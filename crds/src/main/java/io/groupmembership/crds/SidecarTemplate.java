@@ -68,6 +68,10 @@ public record SidecarTemplate(
         return resources == null ? defaultResources() : resources;
     }
 
+    public Startup startupOrDefault() {
+        return startup == null ? Startup.MEMBER : startup;
+    }
+
     public Readiness readinessOrDefault() {
         return readiness == null ? Readiness.NONE : readiness;
     }
