@@ -121,8 +121,8 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
     /** Sets where the agent records its promises. Returns the supervisor, if it has one. */
     Optional<Supervisor> recordPromises(List<String> arguments) {
         if (options.isPod() && !options.hasCommand()) {
-            PodPromiseStore record =
-                    new PodPromiseStore(options.metadata().get(PodRun.POD_UID) + path().membership(0), errors);
+            PodPromiseStore record = new PodPromiseStore(
+                    options.identity().metadata().get(PodRun.POD_UID) + path().membership(0), errors);
             Optional<PromiseRecord> predecessor = record.ofPredecessor();
             state.update(agent -> agent.leaseRelease().begin(predecessor, record));
         }
@@ -192,9 +192,11 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
     }
 
     private Map<String, String> environment() {
-        Map<String, String> environment = new HashMap<>(Map.of(
-                "GM_GROUP", options.group(), "GM_MEMBER_ID", options.memberId(), "GM_NAMESPACE", options.namespace()));
-        options.listen()
+        String namespace = options.identity().namespace();
+        Map<String, String> environment = new HashMap<>(
+                Map.of("GM_GROUP", options.group(), "GM_MEMBER_ID", options.memberId(), "GM_NAMESPACE", namespace));
+        options.api()
+                .listen()
                 .ifPresentOrElse(
                         api -> environment.put("GM_AGENT", "http://" + api),
                         // otherwise a library would ask the default port, and take the lead of another member
@@ -203,29 +205,18 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
     }
 
     Optional<LocalApi> startLocalApi() throws IOException {
-        if (options.listen().isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(startServer(
-                "--listen",
-                options.listen().get(),
-                at -> new LocalApi(at, state, path(), nodes, options.passesThrough())));
+        AgentOptions.Api api = options.api();
+        return startServer("--listen", api.listen(), at -> new LocalApi(at, state, path(), nodes, api.passesThrough()));
     }
 
     /** Starts the probe API, unless it is not requested, or the heartbeat port has the same address and serves it. */
     Optional<ProbeApi> startProbeApi() throws IOException {
-        if (options.probeListen().isEmpty() || probesComeWithHeartbeats()) {
-            return Optional.empty();
-        }
-        return Optional.of(startServer("--probe-listen", options.probeListen().get(), at -> new ProbeApi(at, state)));
+        Optional<HostPort> place = options.api().probeListen().filter(_ -> !probesComeWithHeartbeats());
+        return startServer("--probe-listen", place, at -> new ProbeApi(at, state));
     }
 
     Optional<ForwardedProbes> startForwardedProbes() throws IOException {
-        Optional<HostPort> place = options.pod().forwardAt();
-        return place.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        startServer("GM_FORWARD_PORT", place.get(), at -> new ForwardedProbes(at, state, errors)));
+        return startServer("GM_FORWARD_PORT", options.pod().forwardAt(), at -> new ForwardedProbes(at, state, errors));
     }
 
     /** Follows the trial until it is passed. */
@@ -248,34 +239,42 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
 
     private boolean probesComeWithHeartbeats() {
         return options.heartbeat() == HeartbeatMode.UDP
-                && options.probeListen().isPresent()
-                && options.heartbeatListen()
-                        .or(() -> options.heartbeatAddress().map(HostPort::parse))
-                        .equals(options.probeListen());
+                && options.api().probeListen().isPresent()
+                && options.addresses()
+                        .heartbeatListen()
+                        .or(() -> options.addresses().heartbeatAddress().map(HostPort::parse))
+                        .equals(options.api().probeListen());
     }
 
     private interface ServerFactory<T> {
         T at(InetSocketAddress address) throws IOException;
     }
 
-    /** Starts a server at the address that an option gives. If this fails, the message names the option. */
-    private static <T> T startServer(String option, HostPort place, ServerFactory<T> factory) throws IOException {
+    /** Starts a server if its option gives an address. If this fails, the message names the option. */
+    private static <T> Optional<T> startServer(String option, Optional<HostPort> given, ServerFactory<T> factory)
+            throws IOException {
+        if (given.isEmpty()) {
+            return Optional.empty();
+        }
+        HostPort place = given.get();
         try {
-            return factory.at(new InetSocketAddress(InetAddress.getByName(place.host()), place.port()));
+            return Optional.of(factory.at(new InetSocketAddress(InetAddress.getByName(place.host()), place.port())));
         } catch (IOException e) {
             throw new IOException(option + ": " + place + ": " + ErrorLog.describe(e), e);
         }
     }
 
     LifecycleAction.End runMembership() throws InterruptedException {
-        MemberAddresses addresses = new MemberAddresses(options, nodes);
+        MemberAddresses addresses = new MemberAddresses(options.addresses(), options.keep(), nodes);
         if (!options.isLeased()) {
             return runMembership(
                     addresses.ofApplication(),
                     new ApplicationHeartbeats(options.heartbeat(), addresses.ofApplicationHeartbeats()));
         }
         DatagramHandler handler = new DatagramHandler(
-                MemberHash.of(options.namespace(), options.group(), options.memberId()), BootClock.system(), state);
+                MemberHash.of(options.identity().namespace(), options.group(), options.memberId()),
+                BootClock.system(),
+                state);
         HttpProbes probes = probesComeWithHeartbeats() ? head -> ProbeApi.answer(head, state) : HttpProbes.ELSEWHERE;
         try (MemberAddresses.AgentSockets place = addresses.new AgentSockets(handler, probes, errors);
                 WorkerThread _ = state.startLeaseTimer()) {
@@ -285,10 +284,10 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
 
     private LifecycleAction.End runMembership(AddressSelector place, HeartbeatTarget heartbeats)
             throws InterruptedException {
-        return new LifecycleLoop(nodes, path(), state, options.metadata(), place, heartbeats).run();
+        return new LifecycleLoop(nodes, path(), state, options.identity().metadata(), place, heartbeats).run();
     }
 
     private MemberPaths path() {
-        return new MemberPaths(options.namespace(), options.group(), options.memberId());
+        return new MemberPaths(options.identity().namespace(), options.group(), options.memberId());
     }
 }

@@ -20,59 +20,110 @@ import java.util.Optional;
 /**
  * The agent's options. {@link OptionsReader} reads them from arguments and environment.
  *
- * @param servers the nodes to call, at least one
- * @param tls the CAs to trust and the client certificate; empty for plain text
- * @param serverName the name in the nodes' certificates, if it is not the host of their URLs
- * @param tokenFile contains the bearer token that identifies this agent to the nodes
- * @param address the application's address; defaults to the heartbeat address
- * @param heartbeatAddress host:port, for http with an optional path; defaults to a free port that the agent picks
- *     (udp), or to the address (tcp, http)
- * @param heartbeatListen where the agent listens for heartbeats, if not at their address; its host may be a wildcard
- * @param listen where to serve the local API; empty to disable it
- * @param passesThrough whether the local API passes requests for other groups and for keys on to the nodes
  * @param onFence always notify if there is no command or no lease
  * @param keep whether the nodes readmit a removed member without an agent when it answers
  * @param stop how the command of a leader or of a shard is stopped
  * @param command the child process to run once the member has joined; empty if there is none
  */
 record AgentOptions(
-        String namespace,
-        String group,
-        String memberId,
-        boolean isNamed,
-        List<ServerUrl> servers,
-        Optional<TlsFiles> tls,
-        Optional<String> serverName,
-        Optional<Path> tokenFile,
-        Optional<HostPort> address,
-        HeartbeatMode heartbeat,
-        Optional<String> heartbeatAddress,
-        Optional<HostPort> heartbeatListen,
-        Map<String, String> metadata,
-        Optional<HostPort> listen,
-        boolean passesThrough,
-        Optional<HostPort> probeListen,
+        Identity identity,
+        Nodes nodes,
+        Addresses addresses,
+        Api api,
         FenceAction onFence,
         boolean waitsWhenReplaced,
         boolean keep,
         Optional<WhileLeaderOptions> whileLeader,
-        Optional<Duration> perShard,
-        boolean movesFailing,
-        int maxShards,
+        Shards shards,
         Optional<CheckOptions> check,
         StopMethod stop,
         PodOptions pod,
         List<String> command)
         implements AgentSettings {
+
+    /** Who the member is, and the metadata that it publishes. */
+    record Identity(String namespace, String group, String memberId, boolean isNamed, Map<String, String> metadata) {}
+
+    /**
+     * How the agent reaches the nodes.
+     *
+     * @param servers the nodes to call, at least one
+     * @param tls the CAs to trust and the client certificate; empty for plain text
+     * @param serverName the name in the nodes' certificates, if it is not the host of their URLs
+     * @param tokenFile contains the bearer token that identifies this agent to the nodes
+     */
+    record Nodes(
+            List<ServerUrl> servers, Optional<TlsFiles> tls, Optional<String> serverName, Optional<Path> tokenFile) {}
+
+    /**
+     * How clients and the nodes' heartbeats reach the member.
+     *
+     * @param application the application's address; defaults to the heartbeat address
+     * @param heartbeatAddress host:port, for http with an optional path; defaults to a free port that the agent picks
+     *     (udp), or to the address (tcp, http)
+     * @param heartbeatListen where the agent listens for heartbeats, if not at their address; may be a wildcard
+     */
+    record Addresses(
+            Optional<HostPort> application,
+            HeartbeatMode heartbeat,
+            Optional<String> heartbeatAddress,
+            Optional<HostPort> heartbeatListen) {}
+
+    /**
+     * What the agent serves over HTTP.
+     *
+     * @param listen where to serve the local API; empty to disable it
+     * @param passesThrough whether the local API passes requests for other groups and for keys on to the nodes
+     */
+    record Api(Optional<HostPort> listen, boolean passesThrough, Optional<HostPort> probeListen) {}
+
+    /** How the member takes shards. {@link AgentSettings} explains the fields. */
+    record Shards(Optional<Duration> perShard, boolean movesFailing, int maxShards) {}
+
+    @Override
+    public String group() {
+        return identity.group;
+    }
+
+    @Override
+    public String memberId() {
+        return identity.memberId;
+    }
+
+    @Override
+    public boolean isNamed() {
+        return identity.isNamed;
+    }
+
+    @Override
+    public HeartbeatMode heartbeat() {
+        return addresses.heartbeat;
+    }
+
+    @Override
+    public Optional<Duration> perShard() {
+        return shards.perShard;
+    }
+
+    @Override
+    public boolean movesFailing() {
+        return shards.movesFailing;
+    }
+
+    @Override
+    public int maxShards() {
+        return shards.maxShards;
+    }
+
     /** The member's name for people: group/memberId, preceded by the namespace unless it is the default. */
     @Override
     public String memberName() {
-        return (namespace.equals("default") ? "" : namespace + "/") + group + "/" + memberId;
+        return (identity.namespace.equals("default") ? "" : identity.namespace + "/") + group() + "/" + memberId();
     }
 
     @Override
     public boolean isPod() {
-        return metadata.containsKey(PodRun.POD_UID);
+        return identity.metadata.containsKey(PodRun.POD_UID);
     }
 
     @Override
@@ -97,12 +148,12 @@ record AgentOptions(
 
     @Override
     public int nodeCount() {
-        return servers.size();
+        return nodes.servers.size();
     }
 
     @Override
     public boolean hasAddress() {
-        return address.isPresent();
+        return addresses.application.isPresent();
     }
 
     @Override

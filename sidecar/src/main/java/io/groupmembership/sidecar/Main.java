@@ -79,13 +79,15 @@ public final class Main {
         NodeTransport transport;
         try {
             transport = NodeTransport.of(
-                            options.tls(), options.tokenFile(), e -> errors.warnThrottled(ErrorLog.describe(e)))
-                    .withServerName(options.serverName());
+                            options.nodes().tls(),
+                            options.nodes().tokenFile(),
+                            e -> errors.warnThrottled(ErrorLog.describe(e)))
+                    .withServerName(options.nodes().serverName());
         } catch (TlsException e) {
             errors.warn(ErrorLog.describe(e));
             return ExitCode.USAGE;
         }
-        NodeList nodes = new NodeList(options.servers(), transport, new Random());
+        NodeList nodes = new NodeList(options.nodes().servers(), transport, new Random());
         RuleFactory rules = new RuleFactory(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
         LockedAgentState state = new LockedAgentState(options, rules, lines::print, errors, BootClock.system());
         AgentFactory factory = new AgentFactory(options, errors, nodes, state);

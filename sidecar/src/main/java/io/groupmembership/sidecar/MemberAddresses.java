@@ -2,6 +2,7 @@ package io.groupmembership.sidecar;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.heartbeat.DatagramHandler;
 import io.groupmembership.sidecar.heartbeat.HeartbeatEndpoint;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses the member's addresses from its options and this machine's network. It never announces loopback to remote
  * nodes.
  */
-record MemberAddresses(AgentOptions options, NodeList nodes) {
+record MemberAddresses(AgentOptions.Addresses options, boolean keep, NodeList nodes) {
     /** Returns the selector for a member whose application answers heartbeats, at the address in the options. */
     AddressSelector ofApplication() {
         return remoteNodes -> {
@@ -34,13 +35,13 @@ record MemberAddresses(AgentOptions options, NodeList nodes) {
     /** Where an application answers heartbeats itself. */
     String ofApplicationHeartbeats() {
         return options.heartbeatAddress()
-                .orElseGet(() -> options.address().orElseThrow().toString());
+                .orElseGet(() -> options.application().orElseThrow().toString());
     }
 
     private AnnouncedAddresses addresses(String heartbeatAddress) {
-        HostPort application = options.address().orElseGet(() -> withoutPath(heartbeatAddress));
+        HostPort application = options.application().orElseGet(() -> withoutPath(heartbeatAddress));
         return new AnnouncedAddresses(
-                application.toString(), options.heartbeat().word(), heartbeatAddress, options.keep());
+                application.toString(), options.heartbeat().word(), heartbeatAddress, keep);
     }
 
     private static HostPort withoutPath(String address) {
@@ -73,7 +74,7 @@ record MemberAddresses(AgentOptions options, NodeList nodes) {
                         .filter(listen -> listen.host().equals(host))
                         .isPresent()
                 ? Optional.of("--heartbeat-listen")
-                : options.address().map(_ -> "--address");
+                : options.application().map(_ -> "--address");
     }
 
     /** Chooses the address of an agent that answers heartbeats itself, and binds its sockets there. Not thread-safe. */
@@ -107,7 +108,7 @@ record MemberAddresses(AgentOptions options, NodeList nodes) {
                 return HeartbeatEndpoint.choose(
                         options.heartbeatAddress().map(HostPort::parse),
                         options.heartbeatListen(),
-                        options.address(),
+                        options.application(),
                         Stream.concat(servers().stream(), remoteNodes.stream()).toList());
             } catch (IOException e) {
                 if (listening == null) {
@@ -134,14 +135,9 @@ record MemberAddresses(AgentOptions options, NodeList nodes) {
 
         @Override
         public void close() {
-            Listening last = listening;
-            listening = null;
-            try {
-                if (last != null) {
-                    last.responder().close();
-                }
-            } catch (IOException e) {
-                // the sockets are of no more use anyway
+            if (listening != null) {
+                Closeables.closeQuietly(listening.responder());
+                listening = null;
             }
         }
     }

@@ -8,6 +8,11 @@ import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.sidecar.AgentOptions.Addresses;
+import io.groupmembership.sidecar.AgentOptions.Api;
+import io.groupmembership.sidecar.AgentOptions.Identity;
+import io.groupmembership.sidecar.AgentOptions.Nodes;
+import io.groupmembership.sidecar.AgentOptions.Shards;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.rules.settings.FenceAction;
 import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
@@ -177,29 +182,18 @@ final class OptionsReader {
             throw new UsageException("--address: is required with --heartbeat " + word);
         }
         return new AgentOptions(
-                namespace,
-                group,
-                memberId,
-                value("--id") != null,
-                servers.urls(),
-                tls(servers.tls()),
-                serverName(servers.tls()),
-                file("--token-file"),
-                address,
-                mode.get(),
-                heartbeatAddress,
-                heartbeatListen(mode.get()),
-                Collections.unmodifiableMap(metadata),
-                isSet("--no-listen") ? Optional.empty() : localApi(),
-                passesThrough(),
-                listenAddress("--probe-listen"),
+                new Identity(namespace, group, memberId, value("--id") != null, Collections.unmodifiableMap(metadata)),
+                new Nodes(servers.urls(), tls(servers.tls()), serverName(servers.tls()), file("--token-file")),
+                new Addresses(address, mode.get(), heartbeatAddress, heartbeatListen(mode.get())),
+                new Api(
+                        isSet("--no-listen") ? Optional.empty() : localApi(),
+                        passesThrough(),
+                        listenAddress("--probe-listen")),
                 onFence(mode.get()),
                 waitsWhenReplaced(),
                 keep(mode.get()),
                 whileLeader(mode.get()),
-                perShard(mode.get()),
-                isSet("--move-failing"),
-                maxShards(),
+                new Shards(perShard(mode.get()), isSet("--move-failing"), maxShards()),
                 applicationCheck(mode.get()),
                 new SupervisionOptionsReader(this)
                         .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),

@@ -26,14 +26,16 @@ class OptionsReaderTest {
     void aGroupIsEnough() throws UsageException {
         AgentOptions options = read(Map.of(), "--group", "payments");
 
-        assertThat(options.namespace()).isEqualTo("default");
+        assertThat(options.identity().namespace()).isEqualTo("default");
         assertThat(options.memberId()).isEqualTo("host-1");
         assertThat(options.isNamed()).isFalse();
         assertThat(read(Map.of(), "payments", "--id", "a").group()).isEqualTo("payments");
         assertThat(options.memberName()).isEqualTo("payments/host-1");
         assertThat(options.heartbeat()).isEqualTo(HeartbeatMode.UDP);
-        assertThat(options.servers()).extracting(url -> url.place().port()).containsExactly(7701, 7702, 7703);
-        assertThat(options.listen()).isEmpty();
+        assertThat(options.nodes().servers())
+                .extracting(url -> url.place().port())
+                .containsExactly(7701, 7702, 7703);
+        assertThat(options.api().listen()).isEmpty();
         assertThat(options.joinsOnceOnly()).isFalse();
     }
 
@@ -41,7 +43,7 @@ class OptionsReaderTest {
     void aServerNameIsAHostNameAndRequiresTls() throws UsageException {
         Map<String, String> tls = Map.of("GM_SERVER", "https://10.0.0.1:7700", "GM_CA", "ca.crt");
 
-        assertThat(read(tls, "g", "--server-name", "demo.shop.svc").serverName())
+        assertThat(read(tls, "g", "--server-name", "demo.shop.svc").nodes().serverName())
                 .hasValue("demo.shop.svc");
         assertThatThrownBy(() -> read(tls, "g", "--server-name", "demo:7700"))
                 .hasMessage("--server-name: must be a host name, not 'demo:7700'");
@@ -85,32 +87,29 @@ class OptionsReaderTest {
 
         assertThat(options)
                 .isEqualTo(new AgentOptions(
-                        "prod",
-                        "g",
-                        "a",
-                        true,
-                        List.of(
-                                new ServerUrl(false, new HostPort("n1", 80)),
-                                new ServerUrl(false, new HostPort("::1", 7702)),
-                                new ServerUrl(false, new HostPort("n3", 80), "/gm")),
-                        java.util.Optional.empty(),
-                        java.util.Optional.empty(),
-                        java.util.Optional.of(Path.of("/run/token")),
-                        java.util.Optional.of(new HostPort("2001:db8::1", 7000)),
-                        HeartbeatMode.HTTP,
-                        java.util.Optional.of("10.0.0.1:8080/live?x=1"),
-                        java.util.Optional.empty(),
-                        Map.of("zone", "eu-1", "empty", ""),
-                        java.util.Optional.of(new HostPort("127.0.0.1", 7117)),
-                        false,
-                        java.util.Optional.of(new HostPort("10.0.0.1", 7118)),
+                        new AgentOptions.Identity("prod", "g", "a", true, Map.of("zone", "eu-1", "empty", "")),
+                        new AgentOptions.Nodes(
+                                List.of(
+                                        new ServerUrl(false, new HostPort("n1", 80)),
+                                        new ServerUrl(false, new HostPort("::1", 7702)),
+                                        new ServerUrl(false, new HostPort("n3", 80), "/gm")),
+                                java.util.Optional.empty(),
+                                java.util.Optional.empty(),
+                                java.util.Optional.of(Path.of("/run/token"))),
+                        new AgentOptions.Addresses(
+                                java.util.Optional.of(new HostPort("2001:db8::1", 7000)),
+                                HeartbeatMode.HTTP,
+                                java.util.Optional.of("10.0.0.1:8080/live?x=1"),
+                                java.util.Optional.empty()),
+                        new AgentOptions.Api(
+                                java.util.Optional.of(new HostPort("127.0.0.1", 7117)),
+                                false,
+                                java.util.Optional.of(new HostPort("10.0.0.1", 7118))),
                         FenceAction.NOTIFY,
                         true,
                         false,
                         java.util.Optional.empty(),
-                        java.util.Optional.empty(),
-                        false,
-                        Limits.SHARDS,
+                        new AgentOptions.Shards(java.util.Optional.empty(), false, Limits.SHARDS),
                         java.util.Optional.empty(),
                         StopMethod.DEFAULT,
                         PodOptions.NONE,
@@ -120,9 +119,13 @@ class OptionsReaderTest {
 
     @Test
     void theAgentMayListenForHeartbeatsOnAllAddresses() throws UsageException {
-        assertThat(read(Map.of(), "g", "--heartbeat-listen", "0.0.0.0:7118").heartbeatListen())
+        assertThat(read(Map.of(), "g", "--heartbeat-listen", "0.0.0.0:7118")
+                        .addresses()
+                        .heartbeatListen())
                 .contains(new HostPort("0.0.0.0", 7118));
-        assertThat(read(Map.of("GM_HEARTBEAT_LISTEN", "[::]:7118"), "g").heartbeatListen())
+        assertThat(read(Map.of("GM_HEARTBEAT_LISTEN", "[::]:7118"), "g")
+                        .addresses()
+                        .heartbeatListen())
                 .contains(new HostPort("::", 7118));
     }
 
@@ -130,13 +133,14 @@ class OptionsReaderTest {
     void probesMayUseAllAddressesAndTheLibrariesAGraceTime() throws UsageException {
         AgentOptions options =
                 read(Map.of(), "g", "--probe-listen", "0.0.0.0:7119", "--listen", "n:1", "--stop-grace", "1m");
-        assertThat(options.probeListen()).contains(new HostPort("0.0.0.0", 7119));
+        assertThat(options.api().probeListen()).contains(new HostPort("0.0.0.0", 7119));
         assertThat(options.stop().grace()).hasMinutes(1);
     }
 
     @Test
     void passingThroughRequiresTheLocalApiOnLoopback() throws UsageException {
         assertThat(read(Map.of("GM_PASS_THROUGH", "true"), "g", "--listen", "[::1]:7117")
+                        .api()
                         .passesThrough())
                 .isTrue();
         assertThatThrownBy(() -> read(Map.of(), "g", "--pass-through"))
@@ -149,8 +153,10 @@ class OptionsReaderTest {
     void aBlankVariableIsNotSet() throws UsageException {
         AgentOptions options = read(Map.of("GM_GROUP", "payments", "GM_SERVER", " ", "GM_LISTEN", ""));
 
-        assertThat(options.servers()).extracting(url -> url.place().port()).containsExactly(7701, 7702, 7703);
-        assertThat(options.listen()).isEmpty();
+        assertThat(options.nodes().servers())
+                .extracting(url -> url.place().port())
+                .containsExactly(7701, 7702, 7703);
+        assertThat(options.api().listen()).isEmpty();
     }
 
     @Test
@@ -164,10 +170,12 @@ class OptionsReaderTest {
 
         assertThat(read(environment, "--id", "mine").memberId()).isEqualTo("mine");
         assertThat(read(environment).memberId()).isEqualTo("pod-0");
-        assertThat(read(environment).namespace()).isEqualTo("default");
-        assertThat(read(environment).listen()).isPresent();
-        assertThat(read(environment, "--no-listen").listen()).isEmpty();
-        assertThat(read(environment).servers()).extracting(ServerUrl::place).containsExactly(new HostPort("n", 1));
+        assertThat(read(environment).identity().namespace()).isEqualTo("default");
+        assertThat(read(environment).api().listen()).isPresent();
+        assertThat(read(environment, "--no-listen").api().listen()).isEmpty();
+        assertThat(read(environment).nodes().servers())
+                .extracting(ServerUrl::place)
+                .containsExactly(new HostPort("n", 1));
     }
 
     @Test
@@ -179,13 +187,18 @@ class OptionsReaderTest {
                 "GM_CERTIFICATE", "/tls/tls.crt",
                 "GM_KEY", "/tls/tls.key");
 
-        assertThat(read(environment).servers())
+        assertThat(read(environment).nodes().servers())
                 .extracting(ServerUrl::place)
                 .containsExactly(new HostPort("n1", 7701), new HostPort("n2", 443));
-        assertThat(read(environment).tls()).contains(TlsFiles.in(Path.of("/tls")));
-        assertThat(read(environment, "--ca", "other.crt").tls().orElseThrow().ca())
+        assertThat(read(environment).nodes().tls()).contains(TlsFiles.in(Path.of("/tls")));
+        assertThat(read(environment, "--ca", "other.crt")
+                        .nodes()
+                        .tls()
+                        .orElseThrow()
+                        .ca())
                 .isEqualTo(Path.of("other.crt"));
-        assertThat(read(environment, "--server", "http://n1:7701").tls()).isEmpty();
+        assertThat(read(environment, "--server", "http://n1:7701").nodes().tls())
+                .isEmpty();
     }
 
     @Test
@@ -207,7 +220,7 @@ class OptionsReaderTest {
                 "GM_POD_UID", "0b4d9f0e",
                 "GM_K8S_NODE", "worker-1");
 
-        assertThat(read(environment, "--metadata", "color=blue").metadata())
+        assertThat(read(environment, "--metadata", "color=blue").identity().metadata())
                 .containsOnly(
                         Map.entry("color", "blue"),
                         Map.entry("zone", "eu-1"),
@@ -234,10 +247,10 @@ class OptionsReaderTest {
                 "GM_PROBE_LISTEN",
                 podAddress + ":7799"));
 
-        assertThat(options.address()).map(HostPort::toString).contains(host + ":8080");
-        assertThat(options.heartbeatAddress()).contains(host + ":7799");
-        assertThat(options.probeListen()).map(HostPort::toString).contains(host + ":7799");
-        assertThat(options.listen()).contains(new HostPort("127.0.0.1", 7117));
+        assertThat(options.addresses().application()).map(HostPort::toString).contains(host + ":8080");
+        assertThat(options.addresses().heartbeatAddress()).contains(host + ":7799");
+        assertThat(options.api().probeListen()).map(HostPort::toString).contains(host + ":7799");
+        assertThat(options.api().listen()).contains(new HostPort("127.0.0.1", 7117));
     }
 
     @ParameterizedTest
@@ -333,7 +346,7 @@ class OptionsReaderTest {
 
     @Test
     void aPriorityBecomesMetadata() throws UsageException {
-        assertThat(read(Map.of("GM_PRIORITY", "-5"), "g").metadata())
+        assertThat(read(Map.of("GM_PRIORITY", "-5"), "g").identity().metadata())
                 .containsOnly(Map.entry("groupmembership.io/priority", "-5"));
     }
 

@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.cluster;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HexFormat;
 
 /**
  * A chunked body (RFC 9112, section 7.1): each chunk follows a line with its size in hexadecimal, and a size of 0 ends
@@ -63,17 +64,11 @@ final class ChunkedBody extends InputStream {
     private static long parseSize(String line) throws IOException {
         int extension = line.indexOf(';');
         String digits = (extension < 0 ? line : line.substring(0, extension)).strip();
-        if (digits.isEmpty() || digits.length() > MAX_SIZE_DIGITS) {
+        if (digits.isEmpty()
+                || digits.length() > MAX_SIZE_DIGITS
+                || !digits.chars().allMatch(HexFormat::isHexDigit)) {
             throw new IOException("invalid chunk size");
         }
-        long size = 0;
-        for (int i = 0; i < digits.length(); i++) {
-            int digit = Character.digit(digits.charAt(i), 16);
-            if (digit < 0) {
-                throw new IOException("invalid chunk size");
-            }
-            size = size << 4 | digit;
-        }
-        return size;
+        return Long.parseLong(digits, 16);
     }
 }

@@ -28,7 +28,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One HTTP/1.1 exchange (RFC 9112), with a timeout for the whole exchange, whatever the server does.
@@ -349,12 +348,9 @@ public final class HttpCall implements Closeable {
 
     /** The Retry-After header, if it is a number of seconds. */
     public Optional<Duration> retryAfter() {
-        @Nullable String text = headers.get("retry-after");
-        boolean digits = text != null
-                && !text.isEmpty()
-                && text.length() <= 6
-                && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        return text != null && digits ? Optional.of(Duration.ofSeconds(Integer.parseInt(text))) : Optional.empty();
+        return header("Retry-After")
+                .filter(text -> text.matches("[0-9]{1,6}"))
+                .map(text -> Duration.ofSeconds(Integer.parseInt(text)));
     }
 
     /** The response's body as it arrives. */
@@ -405,17 +401,6 @@ public final class HttpCall implements Closeable {
             keepAlive.orElseThrow().keep(reusable.get());
         } else {
             socket.close();
-        }
-    }
-
-    /** Closes a call, if there is one, and ignores errors. Another thread may be using it. */
-    public static void abort(@Nullable HttpCall call) {
-        try {
-            if (call != null) {
-                call.close();
-            }
-        } catch (IOException e) {
-            // nothing else to do
         }
     }
 }

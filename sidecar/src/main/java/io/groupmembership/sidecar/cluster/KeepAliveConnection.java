@@ -1,7 +1,6 @@
 package io.groupmembership.sidecar.cluster;
 
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,13 +33,7 @@ final class KeepAliveConnection {
     }
 
     synchronized void close() {
-        try {
-            if (spare.isPresent()) {
-                spare.get().socket.close();
-            }
-        } catch (IOException e) {
-            // nothing else to do
-        }
+        spare.ifPresent(open -> Closeables.closeQuietly(open.socket));
         spare = Optional.empty();
     }
 }

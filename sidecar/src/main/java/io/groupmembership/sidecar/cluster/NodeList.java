@@ -5,6 +5,8 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -86,10 +88,8 @@ public final class NodeList {
 
     /** All nodes, the current one first. */
     public synchronized List<ServerUrl> currentFirst() {
-        ServerUrl[] turn = new ServerUrl[nodes.size()];
-        for (int i = 0; i < turn.length; i++) {
-            turn[i] = nodes.get((current + i) % turn.length);
-        }
-        return List.of(turn);
+        List<ServerUrl> rotated = new ArrayList<>(nodes);
+        Collections.rotate(rotated, -current);
+        return rotated;
     }
 }

@@ -36,11 +36,6 @@ public final class HeartbeatResponder implements Closeable {
     private @Nullable TcpHeartbeatListener tcp;
     private @Nullable IOException tcpProblem;
 
-    /** Answers heartbeats, but no requests. */
-    public HeartbeatResponder(InetSocketAddress address, DatagramHandler handler) throws IOException {
-        this(address, handler, HttpProbes.ELSEWHERE);
-    }
-
     /**
      * Binds the sockets and starts to listen.
      *

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.heartbeat;
 
 import io.groupmembership.protocol.heartbeat.Datagram;
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.heartbeat.InboundConnection.Kind;
 import java.io.Closeable;
 import java.io.IOException;
@@ -191,11 +192,7 @@ final class TcpHeartbeatListener implements Closeable {
 
     private void disconnect(InboundConnection connection) {
         connections.remove(connection);
-        try {
-            connection.channel.close();
-        } catch (IOException e) {
-            // the connection is finished anyway
-        }
+        Closeables.closeQuietly(connection.channel);
     }
 
     void disconnectAll() {

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.sidecar.cluster.Closeables;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PushbackInputStream;
@@ -205,11 +206,7 @@ final class HttpListener implements Closeable {
 
     private void end(Socket connection) {
         deadlinesNanos.remove(connection);
-        try {
-            connection.close();
-        } catch (IOException e) {
-            // the connection is finished anyway
-        }
+        Closeables.closeQuietly(connection);
     }
 
     /** Reads the head of a request, or the first part of one that is too long; empty if the client gives up. */
@@ -257,11 +254,7 @@ final class HttpListener implements Closeable {
 
     @Override
     public void close() {
-        try {
-            listening.close();
-        } catch (IOException e) {
-            // the port is closed anyway
-        }
+        Closeables.closeQuietly(listening);
         deadlinesNanos.keySet().forEach(this::end);
         endRefused();
     }

@@ -7,6 +7,7 @@ import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.localapi.LocalApiQuery.InvalidException;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.MemberPaths;
 import java.io.Closeable;
@@ -33,8 +34,6 @@ public final class LocalApi implements Closeable {
 
     static final Duration MAX_WATCH_TIME = Duration.ofHours(1);
     static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(45);
-    private static final int MAX_EVENT_ID_LENGTH = 20;
-
     private static final Pattern DRAINED = Pattern.compile("drained=(true|false)");
 
     private final HttpListener listener;
@@ -45,12 +44,6 @@ public final class LocalApi implements Closeable {
     private final LockedAgentState state;
     private final MemberPaths paths;
     private final NodeList nodes;
-
-    /** Starts to serve without pass-through. */
-    public LocalApi(InetSocketAddress address, LockedAgentState state, MemberPaths paths, NodeList nodes)
-            throws IOException {
-        this(address, state, paths, nodes, false);
-    }
 
     /**
      * Binds the port and starts to serve. Port 0 means any free port.
@@ -75,6 +68,14 @@ public final class LocalApi implements Closeable {
     }
 
     private void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
+        try {
+            route(request, response);
+        } catch (InvalidException e) {
+            response.refuse(400, "invalid", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void route(HttpListener.Request request, ResponseWriter response) throws IOException, InvalidException {
         if (ProbeApi.PATHS.contains(request.path())) {
             ProbeApi.serve(request, response, state);
         } else if (request.path().equals(ShardsApi.PATH)) {
@@ -91,7 +92,7 @@ public final class LocalApi implements Closeable {
             response.with("Allow", allowed).refuse(405, "method-not-allowed", "this path supports " + allowed);
         } else {
             switch (request.path()) {
-                case "/v1/self" -> self.get(request.query(), response);
+                case "/v1/self" -> self.get(new LocalApiQuery(request.query()), response);
                 case "/v1/view" ->
                     forward(NodeRequest.get(paths.view()), response, call -> forwardView(response, call));
                 default -> forwardWatch(request, response);
@@ -99,17 +100,18 @@ public final class LocalApi implements Closeable {
         }
     }
 
-    private void change(HttpListener.Request request, ResponseWriter response) throws IOException {
+    private void change(HttpListener.Request request, ResponseWriter response) throws IOException, InvalidException {
+        LocalApiQuery query = new LocalApiQuery(request.query());
         if (request.isFromWebPage()) {
             response.refuse(403, "forbidden", "web pages may not change a member");
         } else if (request.method().equals("DELETE")) {
-            self.close(request.query(), response);
-        } else if (SelfApi.isAcknowledgement(request.query())) {
-            self.acknowledge(request.query(), response);
-        } else if (SelfApi.isResignation(request.query())) {
-            self.resign(request.query(), response);
-        } else if (new LocalApiQuery(request.query()).has("failed")) {
-            reportFailure(new LocalApiQuery(request.query()), response);
+            self.close(query, response);
+        } else if (query.has("acknowledge")) {
+            self.acknowledge(query, response);
+        } else if (query.has("resign")) {
+            self.resign(query, response);
+        } else if (query.has("failed")) {
+            reportFailure(query, response);
         } else {
             drain(request, response);
         }
@@ -133,15 +135,11 @@ public final class LocalApi implements Closeable {
     }
 
     /** Tells the nodes that the leader's work has failed, so that people can see it. */
-    private void reportFailure(LocalApiQuery query, ResponseWriter response) throws IOException {
-        try {
-            amend(
-                    "{\"failedToken\":" + query.token("failed") + "}",
-                    response,
-                    call -> response.forward(call, "application/json"));
-        } catch (LocalApiQuery.InvalidException e) {
-            SelfApi.refuse(e, response);
-        }
+    private void reportFailure(LocalApiQuery query, ResponseWriter response) throws IOException, InvalidException {
+        amend(
+                "{\"failedToken\":" + query.token("failed") + "}",
+                response,
+                call -> response.forward(call, "application/json"));
     }
 
     private void amend(String change, ResponseWriter response, ResponseHandler handler) throws IOException {
@@ -209,7 +207,7 @@ public final class LocalApi implements Closeable {
             response.refuse(400, "invalid", ClusterHeader.NAME + " must be the id of a cluster");
             return;
         }
-        if (!lastEventId.map(LocalApi::isViewNumber).orElse(true)) {
+        if (!lastEventId.map(id -> id.matches("[0-9]{1,20}")).orElse(true)) {
             response.refuse(400, "invalid", "Last-Event-ID must be the number of a view");
             return;
         }
@@ -259,12 +257,6 @@ public final class LocalApi implements Closeable {
                 relay.forward(buffer, count);
             }
         }
-    }
-
-    private static boolean isViewNumber(String text) {
-        return !text.isEmpty()
-                && text.length() <= MAX_EVENT_ID_LENGTH
-                && text.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
@@ -259,7 +260,7 @@ final class PassThroughProxy {
         AtomicBoolean closed = new AtomicBoolean();
         response.whenDisconnected(() -> {
             closed.set(mayClose.join());
-            attempts.forEach(PassThroughProxy::close);
+            attempts.forEach(Closeables::closeQuietly);
         });
         boolean isRead = request.method().equals("GET");
         String reason = "";
@@ -281,19 +282,11 @@ final class PassThroughProxy {
                 nodes.onFailure(call.node());
                 reason = call.node() + ": " + ErrorLog.describe(e);
             }
-            close(call);
+            Closeables.closeQuietly(call);
             if (!isRead && call.wasConnected()) {
                 throw new Refusal(503, "no-node", "the outcome is unknown: " + reason);
             }
         }
         throw new Refusal(503, "unavailable", "the agent reaches no node: " + reason);
-    }
-
-    private static void close(HttpCall call) {
-        try {
-            call.close();
-        } catch (IOException e) {
-            // the call is over anyway
-        }
     }
 }

@@ -23,12 +23,10 @@ public final class ProbeApi implements Closeable {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final HttpListener listener;
-    private final LockedAgentState state;
 
     /** Binds the port and starts to serve. Port 0 means any free port. */
     public ProbeApi(InetSocketAddress address, LockedAgentState state) throws IOException {
-        this.state = state;
-        this.listener = new HttpListener(address, MAX_CONNECTIONS, RESPONSE_TIMEOUT, this::serve);
+        listener = new HttpListener(address, MAX_CONNECTIONS, RESPONSE_TIMEOUT, (in, out) -> serve(in, out, state));
     }
 
     /**
@@ -55,10 +53,6 @@ public final class ProbeApi implements Closeable {
 
     public InetSocketAddress address() {
         return listener.address();
-    }
-
-    private void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
-        serve(request, response, state);
     }
 
     /** Any method works like GET, because balancers send HEAD, OPTIONS or POST too. */

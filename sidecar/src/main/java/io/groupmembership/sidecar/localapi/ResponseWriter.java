@@ -7,6 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -150,10 +151,7 @@ final class ResponseWriter {
 
     private static byte[] joined(byte[] first, byte[] second, int secondLength, String last) {
         byte[] end = last.getBytes(StandardCharsets.US_ASCII);
-        byte[] all = new byte[first.length + secondLength + end.length];
-        System.arraycopy(first, 0, all, 0, first.length);
-        System.arraycopy(second, 0, all, first.length, secondLength);
-        System.arraycopy(end, 0, all, first.length + secondLength, end.length);
-        return all;
+        ByteBuffer all = ByteBuffer.allocate(first.length + secondLength + end.length);
+        return all.put(first).put(second, 0, secondLength).put(end).array();
     }
 }

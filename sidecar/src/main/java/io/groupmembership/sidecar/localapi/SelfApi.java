@@ -6,11 +6,14 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.localapi.LocalApiQuery.InvalidException;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.MemberPaths;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
-import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry.Answer;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry.Reader;
+import io.groupmembership.sidecar.rules.reader.ReaderRegistry.Work;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,106 +44,73 @@ final class SelfApi {
         this.paths = paths;
     }
 
-    void get(String text, ResponseWriter response) throws IOException {
-        LocalApiQuery query = new LocalApiQuery(text);
-        try {
-            OptionalLong started =
-                    query.startedNanos(state.settings(), BootClock.system().nanos());
-            Optional<String> goal = query.waitsFor();
-            ReaderRegistry.Work work = query.work();
-            if (goal.isPresent()) {
-                Duration timeout = query.timeout();
-                serveLongRequest(
-                        Promises.UNNAMED,
-                        started,
-                        ReaderRegistry.Work.UNKNOWN,
-                        response,
-                        reader -> await(reader, goal.get(), timeout, response));
-            } else if (query.watches()) {
-                boolean isLauncher = query.has("launcher");
-                serveLongRequest(
-                        query.reader(), started, work, response, reader -> stream(reader, work, isLauncher, response));
-            } else if (work.job().isPresent()) {
-                response.send(200, "application/json", json(readOnce(query.reader(), started, work), work, true));
-            } else {
-                send(
-                        state.apply(agent -> agent.readers()
-                                        .open(Promises.UNNAMED, started)
-                                        .answer())
-                                .orElseThrow(),
-                        response);
-            }
-        } catch (LocalApiQuery.InvalidException e) {
-            refuse(e, response);
+    void get(LocalApiQuery query, ResponseWriter response) throws IOException, InvalidException {
+        OptionalLong started =
+                query.startedNanos(state.settings(), BootClock.system().nanos());
+        Optional<String> goal = query.waitsFor();
+        Work work = query.work();
+        if (goal.isPresent()) {
+            Duration timeout = query.timeout();
+            serveLongRequest(
+                    Promises.UNNAMED,
+                    started,
+                    Work.UNKNOWN,
+                    response,
+                    reader -> await(reader, goal.get(), timeout, response));
+        } else if (query.watches()) {
+            boolean isLauncher = query.has("launcher");
+            serveLongRequest(
+                    query.reader(), started, work, response, reader -> stream(reader, work, isLauncher, response));
+        } else if (work.job().isPresent()) {
+            response.send(200, "application/json", json(readOnce(query.reader(), started, work), work, true));
+        } else {
+            Optional<Answer> answer = state.apply(
+                    agent -> agent.readers().open(Promises.UNNAMED, started).answer());
+            send(answer.orElseThrow(), response);
         }
     }
 
-    private ReaderRegistry.Answer readOnce(String name, OptionalLong started, ReaderRegistry.Work work) {
+    private Answer readOnce(String name, OptionalLong started, Work work) {
         return state.apply(agent -> {
-            ReaderRegistry.Reader reader = agent.readers().open(name, started, work);
-            ReaderRegistry.Answer answer = reader.answer().orElseThrow();
+            Reader reader = agent.readers().open(name, started, work);
+            Answer answer = reader.answer().orElseThrow();
             reader.onDisconnected();
             return answer;
         });
     }
 
-    static boolean isAcknowledgement(String text) {
-        return new LocalApiQuery(text).has("acknowledge");
-    }
-
-    void acknowledge(String text, ResponseWriter response) throws IOException {
-        LocalApiQuery query = new LocalApiQuery(text);
-        try {
-            String reader = query.requiredReader();
-            long receipt = query.receipt();
-            if (state.apply(agent -> agent.readers().acknowledge(reader, receipt))) {
-                response.send(200, "application/json", "{}");
-            } else {
-                response.refuse(
-                        409,
-                        "still-leading",
-                        "the reader still has a promise: acknowledge must be the value in its latest event");
-            }
-        } catch (LocalApiQuery.InvalidException e) {
-            refuse(e, response);
-        }
-    }
-
-    static boolean isResignation(String text) {
-        return new LocalApiQuery(text).has("resign");
-    }
-
-    void resign(String text, ResponseWriter response) throws IOException {
-        try {
-            long token = new LocalApiQuery(text).token("resign");
-            state.update(agent -> agent.application().resign(token, Duration.ZERO));
+    void acknowledge(LocalApiQuery query, ResponseWriter response) throws IOException, InvalidException {
+        String reader = query.requiredReader();
+        long receipt = query.receipt();
+        if (state.apply(agent -> agent.readers().acknowledge(reader, receipt))) {
             response.send(200, "application/json", "{}");
-        } catch (LocalApiQuery.InvalidException e) {
-            refuse(e, response);
+        } else {
+            response.refuse(
+                    409,
+                    "still-leading",
+                    "the reader still has a promise: acknowledge must be the value in its latest event");
         }
     }
 
-    void close(String text, ResponseWriter response) throws IOException {
-        try {
-            String reader = new LocalApiQuery(text).requiredReader();
-            state.update(agent -> agent.readers().close(reader));
-            response.send(200, "application/json", "{}");
-        } catch (LocalApiQuery.InvalidException e) {
-            refuse(e, response);
-        }
+    void resign(LocalApiQuery query, ResponseWriter response) throws IOException, InvalidException {
+        long token = query.token("resign");
+        state.update(agent -> agent.application().resign(token, Duration.ZERO));
+        response.send(200, "application/json", "{}");
     }
 
-    static void refuse(LocalApiQuery.InvalidException e, ResponseWriter response) throws IOException {
-        response.refuse(400, "invalid", String.valueOf(e.getMessage()));
+    void close(LocalApiQuery query, ResponseWriter response) throws IOException, InvalidException {
+        String reader = query.requiredReader();
+        state.update(agent -> agent.readers().close(reader));
+        response.send(200, "application/json", "{}");
     }
 
     private interface LongRequest {
-        void serve(ReaderRegistry.Reader reader) throws IOException, InterruptedException;
+        void serve(Reader reader) throws IOException, InterruptedException;
     }
 
     /** Serves a request that takes its time. It ends as soon as the client has disconnected. */
     private void serveLongRequest(
-            String name, OptionalLong started, ReaderRegistry.Work work, ResponseWriter response, LongRequest request)
+            String name, OptionalLong started, Work work, ResponseWriter response, LongRequest request)
             throws IOException {
         if (!waiting.tryAcquire()) {
             response.with("Retry-After", "1")
@@ -150,7 +120,7 @@ final class SelfApi {
                             "at most " + MAX_WAITING + " clients can watch or wait at a time");
             return;
         }
-        ReaderRegistry.Reader reader = state.apply(agent -> agent.readers().open(name, started, work));
+        Reader reader = state.apply(agent -> agent.readers().open(name, started, work));
         Runnable disconnected = () -> state.update(_ -> reader.onDisconnected());
         try {
             response.whenDisconnected(disconnected);
@@ -163,7 +133,7 @@ final class SelfApi {
         }
     }
 
-    private void await(ReaderRegistry.Reader reader, String goal, Duration timeout, ResponseWriter response)
+    private void await(Reader reader, String goal, Duration timeout, ResponseWriter response)
             throws IOException, InterruptedException {
         if (goal.equals("leader") && !state.settings().isLeased()) {
             response.refuse(409, "no-lease", "only a member with a lease can know that it leads: use --heartbeat udp");
@@ -172,8 +142,7 @@ final class SelfApi {
         Predicate<MemberSnapshot> isReached =
                 goal.equals("leader") ? MemberSnapshot::leads : self -> self.state() == MemberState.MEMBER;
         Predicate<MemberSnapshot> isFinal = isReached.or(self -> self.state() == MemberState.LEFT);
-        Optional<ReaderRegistry.Answer> answer = await(
-                        reader, () -> reader.answer().filter(one -> isFinal.test(one.self())), timeout)
+        Optional<Answer> answer = await(reader, () -> reader.answer().filter(one -> isFinal.test(one.self())), timeout)
                 .or(() -> state.apply(_ -> reader.answer()));
         if (answer.isEmpty()) {
             return;
@@ -192,20 +161,18 @@ final class SelfApi {
     }
 
     /** Waits for an answer. Returns empty after the timeout, or once the reader has ended. */
-    private Optional<ReaderRegistry.Answer> await(
-            ReaderRegistry.Reader reader, Supplier<Optional<ReaderRegistry.Answer>> due, Duration timeout)
+    private Optional<Answer> await(Reader reader, Supplier<Optional<Answer>> due, Duration timeout)
             throws InterruptedException {
         return state.await(
                         _ -> Optional.of(due.get()).filter(answer -> answer.isPresent() || reader.hasEnded()), timeout)
                 .flatMap(answer -> answer);
     }
 
-    private void stream(
-            ReaderRegistry.Reader reader, ReaderRegistry.Work work, boolean isLauncher, ResponseWriter response)
+    private void stream(Reader reader, Work work, boolean isLauncher, ResponseWriter response)
             throws IOException, InterruptedException {
         response.with("Cache-Control", "no-store").begin(200, "text/event-stream");
         while (true) {
-            Optional<ReaderRegistry.Answer> answer = await(reader, () -> reader.nextEvent(isLauncher), KEEP_ALIVE);
+            Optional<Answer> answer = await(reader, () -> reader.nextEvent(isLauncher), KEEP_ALIVE);
             if (answer.isEmpty() && state.apply(_ -> reader.hasEnded())) {
                 return;
             }
@@ -216,11 +183,11 @@ final class SelfApi {
         }
     }
 
-    private void send(ReaderRegistry.Answer answer, ResponseWriter response) throws IOException {
-        response.send(200, "application/json", json(answer, ReaderRegistry.Work.UNKNOWN, false));
+    private void send(Answer answer, ResponseWriter response) throws IOException {
+        response.send(200, "application/json", json(answer, Work.UNKNOWN, false));
     }
 
-    private String json(ReaderRegistry.Answer answer, ReaderRegistry.Work work, boolean isEvent) {
+    private String json(Answer answer, Work work, boolean isEvent) {
         MemberSnapshot self = answer.self();
         boolean admitted = self.incarnation() > 0;
         return ClusterJson.object(json -> {
@@ -264,7 +231,7 @@ final class SelfApi {
     }
 
     /** Writes the deadlines and the signal with which the launcher in a pod stops the command. */
-    private void writeDeadline(JsonGenerator json, ReaderRegistry.Answer answer) throws IOException {
+    private void writeDeadline(JsonGenerator json, Answer answer) throws IOException {
         StopTime time = answer.stopTime();
         Long endsNanos = answer.self().leads() ? answer.self().leaseEndsNanos() : null;
         OptionalLong graceEnds = answer.graceEndsNanos();

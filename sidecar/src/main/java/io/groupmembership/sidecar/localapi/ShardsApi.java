@@ -4,6 +4,7 @@ import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.ShardJson;
+import io.groupmembership.sidecar.localapi.LocalApiQuery.InvalidException;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import java.io.IOException;
@@ -25,32 +26,27 @@ final class ShardsApi {
         this.state = state;
     }
 
-    void serve(HttpListener.Request request, ResponseWriter response) throws IOException {
+    void serve(HttpListener.Request request, ResponseWriter response) throws IOException, InvalidException {
         LocalApiQuery query = new LocalApiQuery(request.query());
-        try {
-            if (!List.of("POST", "DELETE").contains(request.method())) {
-                response.with("Allow", "POST, DELETE")
-                        .refuse(405, "method-not-allowed", "this path supports POST, DELETE");
-            } else if (request.isFromWebPage()) {
-                response.refuse(403, "forbidden", "web pages may not take shards");
-            } else if (!state.settings().isLeased()) {
-                response.refuse(409, "no-lease", "only a member with a lease can own shards: use --heartbeat udp");
-            } else if (!query.has("reader")) {
-                response.refuse(
-                        400, "invalid", "reader is required: a name that no other process uses, such as a UUID");
-            } else if (request.method().equals("DELETE")) {
-                String reader = query.reader();
-                state.update(agent -> agent.shards().leave(reader));
-                response.send(200, "application/json", "{}");
-            } else {
-                poll(query, response);
-            }
-        } catch (LocalApiQuery.InvalidException e) {
-            response.refuse(400, "invalid", String.valueOf(e.getMessage()));
+
+        if (!List.of("POST", "DELETE").contains(request.method())) {
+            response.with("Allow", "POST, DELETE").refuse(405, "method-not-allowed", "this path supports POST, DELETE");
+        } else if (request.isFromWebPage()) {
+            response.refuse(403, "forbidden", "web pages may not take shards");
+        } else if (!state.settings().isLeased()) {
+            response.refuse(409, "no-lease", "only a member with a lease can own shards: use --heartbeat udp");
+        } else if (!query.has("reader")) {
+            response.refuse(400, "invalid", "reader is required: a name that no other process uses, such as a UUID");
+        } else if (request.method().equals("DELETE")) {
+            String reader = query.reader();
+            state.update(agent -> agent.shards().leave(reader));
+            response.send(200, "application/json", "{}");
+        } else {
+            poll(query, response);
         }
     }
 
-    private void poll(LocalApiQuery query, ResponseWriter response) throws IOException, LocalApiQuery.InvalidException {
+    private void poll(LocalApiQuery query, ResponseWriter response) throws IOException, InvalidException {
         String reader = query.reader();
         int capacity = query.capacity();
         long after = query.version("after").orElse(-1);

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.rules.lease.LocalMember;
@@ -68,11 +69,7 @@ final class WatchRelay implements Closeable {
             // the watch is over
         } catch (IOException e) {
             // the watcher has disconnected, so close the node's stream too
-            try {
-                source.close();
-            } catch (IOException closing) {
-                // nothing else to do
-            }
+            Closeables.closeQuietly(source);
         }
     }
 

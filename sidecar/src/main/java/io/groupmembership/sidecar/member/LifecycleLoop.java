@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.GroupEventJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -112,12 +113,12 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
     private void call(Predicate<HttpCall> exchange) {
         HttpCall call = nodes.idempotentCall(nodes.current());
         try {
-            state.update(agent -> agent.lifecycle().slot().setAbortAction(() -> HttpCall.abort(call)));
+            state.update(agent -> agent.lifecycle().slot().setAbortAction(() -> Closeables.closeQuietly(call)));
             if (exchange.test(call)) {
                 nodes.onFailure(call.node());
             }
         } finally {
-            HttpCall.abort(call);
+            Closeables.closeQuietly(call);
         }
     }
 

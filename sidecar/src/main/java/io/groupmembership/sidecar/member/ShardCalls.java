@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
@@ -50,7 +51,7 @@ final class ShardCalls implements AutoCloseable {
         long incarnation = state.await(agent -> agent.lifecycle().nextShardStream());
         HttpCall call = nodes.call(nodes.current());
         stream = call;
-        state.update(agent -> agent.shards().slot().setAbortAction(() -> HttpCall.abort(call)));
+        state.update(agent -> agent.shards().slot().setAbortAction(() -> Closeables.closeQuietly(call)));
         Optional<String> failure = read(call, incarnation);
         if (state.apply(agent -> agent.shards().onStreamEnded(failure, hasMoved(call)))) {
             nodes.onFailure(call.node());
@@ -88,7 +89,7 @@ final class ShardCalls implements AutoCloseable {
         RequestRetrier.Request<MemberShards.Report> report = state.await(agent -> {
             HttpCall call = stream;
             if (call != null && hasMoved(call)) {
-                HttpCall.abort(call);
+                Closeables.closeQuietly(call);
             }
             return agent.shards().reports().next();
         });

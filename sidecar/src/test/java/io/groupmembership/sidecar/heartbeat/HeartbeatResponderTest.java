@@ -46,7 +46,8 @@ class HeartbeatResponderTest {
 
     @BeforeEach
     void open() throws IOException {
-        responder = new HeartbeatResponder(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
+        responder = new HeartbeatResponder(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler, HttpProbes.ELSEWHERE);
         watch = state.startLeaseTimer();
         monitor = new FakeMonitor(responder.address());
     }

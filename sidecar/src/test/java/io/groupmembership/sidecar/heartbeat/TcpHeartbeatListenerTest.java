@@ -256,7 +256,7 @@ class TcpHeartbeatListenerTest {
     @Test
     void ifProbesAreNotServedOnThisPortARequestGetsNoAnswer() throws IOException {
         responder.close();
-        responder = new HeartbeatResponder(ANY, handler);
+        responder = new HeartbeatResponder(ANY, handler, HttpProbes.ELSEWHERE);
         assertThat(get("/healthz")).isEmpty();
         assertIsServed(connect(""));
     }
@@ -295,7 +295,7 @@ class TcpHeartbeatListenerTest {
             InetSocketAddress address = (InetSocketAddress) taken.getLocalSocketAddress();
             assertThatExceptionOfType(BindException.class)
                     .isThrownBy(() -> new HeartbeatResponder(address, handler, head -> ProbeApi.answer(head, state)));
-            try (HeartbeatResponder alone = new HeartbeatResponder(address, handler);
+            try (HeartbeatResponder alone = new HeartbeatResponder(address, handler, HttpProbes.ELSEWHERE);
                     FakeMonitor byUdp = new FakeMonitor(address)) {
                 assertThat(alone.tcpProblem()).isPresent();
                 byUdp.ping(17);

@@ -54,7 +54,8 @@ class LeaseOfAnApplicationTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 state,
                 new MemberPaths("default", "payments", "a"),
-                new NodeList(List.of(node.address()), new Random(1)));
+                new NodeList(List.of(node.address()), new Random(1)),
+                false);
         lease = Lease.of(agent());
     }
 

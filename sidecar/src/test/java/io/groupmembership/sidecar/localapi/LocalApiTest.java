@@ -52,7 +52,8 @@ class LocalApiTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 state,
                 new MemberPaths("default", "payments", "a"),
-                new NodeList(List.of(node.address()), new Random(1)));
+                new NodeList(List.of(node.address()), new Random(1)),
+                false);
     }
 
     @AfterEach

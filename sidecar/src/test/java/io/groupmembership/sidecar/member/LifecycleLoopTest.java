@@ -120,14 +120,14 @@ class LifecycleLoopTest {
         return join.body().substring(at, at + 36);
     }
 
-    /** Also waits for the heartbeats, which learn of a join after the board. */
+    /** Also waits for the heartbeats, which learn of a join after the rules. */
     private void awaitMember(long incarnation) {
         await().until(() -> state.snapshot().state() == MemberState.MEMBER
                 && state.snapshot().incarnation() == incarnation
                 && answeredFor.get() == incarnation);
     }
 
-    /** This board has no lease, without which the member never says that it leads. */
+    /** This agent has no lease, without which the member never says that it leads. */
     private boolean wouldLead() {
         return state.apply(agent -> agent.member().candidacy().leads());
     }
