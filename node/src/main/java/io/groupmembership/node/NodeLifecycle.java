@@ -110,7 +110,7 @@ public class NodeLifecycle {
         PeerMessenger newMessenger = new PeerMessenger(nodeId, bootId, timing, raft, newLeaderLoop, missed, failover);
         leaderLoop = newLeaderLoop;
         messenger = newMessenger;
-        raft.onMessage(newMessenger::onMessage);
+        raft.mailbox().setReceiver(newMessenger::onMessage);
         HeartbeatDetector newDetector = HeartbeatDetector.open(
                 new InetSocketAddress(identity.bind(), identity.self().udpPort()),
                 newMessenger,

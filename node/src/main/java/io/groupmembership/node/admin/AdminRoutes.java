@@ -125,7 +125,7 @@ class AdminRoutes {
         FormRequest request = CollectedBody.json(http, FormRequest.class);
         VolumeMetadata volume = identity.volume()
                 .orElseThrow(() -> Problems.conflict("refused", "this node's cluster is set by its cluster file"));
-        FormRequests.decide(volume, request).ifPresent(formation -> {
+        decideFormation(volume, request).ifPresent(formation -> {
             throw new IllegalStateException("a running node is already formed");
         });
         administration.acceptClusterSize(Objects.requireNonNull(request.minimumPeers()));
@@ -225,22 +225,18 @@ class AdminRoutes {
         ProblemResponses.fail(http, BODY_BYTES);
     }
 
-    /** Answers requests to form, both before and after the node was formed. */
-    static final class FormRequests {
-        private FormRequests() {}
-
-        /**
-         * @return what to write to the volume; empty if the volume already says the same
-         * @throws io.groupmembership.node.http.problem.ProblemException 400 for an invalid field, 409 if the volume says otherwise
-         */
-        static Optional<ClusterFormation> decide(VolumeMetadata volume, FormRequest request) {
-            return switch (FormRequestDecision.of(volume, request)) {
-                case FormRequestDecision.Form form -> Optional.of(form.formation());
-                case FormRequestDecision.AlreadyFormed _ -> Optional.empty();
-                case FormRequestDecision.Invalid invalid ->
-                    throw Problems.invalidField(invalid.field(), invalid.phrase());
-                case FormRequestDecision.Conflict conflict -> throw Problems.conflict("refused", conflict.detail());
-            };
-        }
+    /**
+     * Validates a request to form this node, whether or not it is formed already.
+     *
+     * @return what to write to the volume; empty if the volume already says the same
+     * @throws io.groupmembership.node.http.problem.ProblemException 400 for an invalid field, 409 if the volume says otherwise
+     */
+    static Optional<ClusterFormation> decideFormation(VolumeMetadata volume, FormRequest request) {
+        return switch (FormRequestDecision.of(volume, request)) {
+            case FormRequestDecision.Form form -> Optional.of(form.formation());
+            case FormRequestDecision.AlreadyFormed _ -> Optional.empty();
+            case FormRequestDecision.Invalid invalid -> throw Problems.invalidField(invalid.field(), invalid.phrase());
+            case FormRequestDecision.Conflict conflict -> throw Problems.conflict("refused", conflict.detail());
+        };
     }
 }

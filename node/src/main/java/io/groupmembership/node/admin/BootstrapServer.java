@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.node.access.Caller;
-import io.groupmembership.node.admin.AdminRoutes.FormRequests;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.RequestId;
@@ -120,7 +119,8 @@ public final class BootstrapServer implements AutoCloseable {
             if (body.length > AdminRoutes.BODY_BYTES) {
                 throw Problems.bodyTooLarge(AdminRoutes.BODY_BYTES);
             }
-            Optional<ClusterFormation> wanted = FormRequests.decide(volume, StrictJson.read(body, FormRequest.class));
+            Optional<ClusterFormation> wanted =
+                    AdminRoutes.decideFormation(volume, StrictJson.read(body, FormRequest.class));
             byte[] before = StrictJson.write(state());
             backup.beforeForming(wanted.orElseThrow(), self);
             VolumeMetadata now = volume.form(wanted.orElseThrow(), dataDirectory);

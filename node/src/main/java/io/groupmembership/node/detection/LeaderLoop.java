@@ -223,11 +223,7 @@ public final class LeaderLoop implements AutoCloseable {
         runIfLeader(current -> current.rejoiner().onProbeResult(findings, clock.getAsLong()));
     }
 
-    private interface Hearing {
-        void by(LeaderTerm leaderTerm);
-    }
-
-    private void runIfLeader(Hearing task) {
+    private void runIfLeader(Consumer<LeaderTerm> task) {
         if (executor.getQueue().size() > MAX_WAITING) {
             return;
         }
@@ -239,7 +235,7 @@ public final class LeaderLoop implements AutoCloseable {
                 }
                 LeaderTerm current = leaderTerm;
                 if (current != null) {
-                    task.by(current);
+                    task.accept(current);
                 }
             });
         } catch (RejectedExecutionException e) {

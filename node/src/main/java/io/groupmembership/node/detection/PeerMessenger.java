@@ -84,12 +84,12 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     @Override
     public void onSuspected(List<Command.Removal> targets) {
         LOG.info("{} members are suspected, the first is {}", targets.size(), name(targets.getFirst()));
-        sendInChunks(targets, chunk -> raft.sendToLeader(new PeerMessage.Suspicions(chunk)));
+        sendInChunks(targets, chunk -> raft.mailbox().sendToLeader(new PeerMessage.Suspicions(chunk)));
     }
 
     @Override
     public void onSeatReports(List<PeerMessage.SeatReport> reports) {
-        sendInChunks(reports, chunk -> raft.sendToLeader(new PeerMessage.SeatReports(chunk)));
+        sendInChunks(reports, chunk -> raft.mailbox().sendToLeader(new PeerMessage.SeatReports(chunk)));
     }
 
     private static String name(Command.Removal target) {
@@ -130,7 +130,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
     private void sendProbeRequests(List<PeerMessage.ProbeRequest> questions) {
         PeerMessage.ProbeRequests asked = new PeerMessage.ProbeRequests(nodeId, questions);
         recordMissed(asked);
-        raft.sendToOthers(asked);
+        raft.mailbox().sendToOthers(asked);
     }
 
     @Override
@@ -158,15 +158,17 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
             return;
         }
 
-        sendInChunks(findings, chunk -> raft.sendTo(requester, new PeerMessage.ProbeResults(nodeId, chunk)));
+        sendInChunks(findings, chunk -> raft.mailbox().sendTo(requester, new PeerMessage.ProbeResults(nodeId, chunk)));
     }
 
     @Override
     public void onBeat(long nonce, Map<GroupKey, Integer> missing) {
         sender.execute(() -> {
             raft.recordLoopIteration(Subsystem.MONITOR, tick);
-            raft.sendToLeader(new PeerMessage.NodeReport(
-                    new Command.Beat(nodeId, bootId, nonce, raft.read(MembershipState::appliedIndex)), missing));
+            raft.mailbox()
+                    .sendToLeader(new PeerMessage.NodeReport(
+                            new Command.Beat(nodeId, bootId, nonce, raft.read(MembershipState::appliedIndex)),
+                            missing));
         });
     }
 

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Changes that the event loop has not applied yet. They come from the thread that applies the replicated state.
@@ -45,7 +44,6 @@ final class PendingChanges {
 
     private static final int MAX_NONCES = 64;
 
-    private final ReentrantLock lock = new ReentrantLock();
     private boolean replacesAll;
     private Map<Long, Optional<MonitoredMember>> updates = new LinkedHashMap<>();
     private Map<Long, Long> fingerprints = new LinkedHashMap<>();
@@ -64,14 +62,9 @@ final class PendingChanges {
         putUpdate(incarnation, Optional.empty());
     }
 
-    private void putUpdate(long incarnation, Optional<MonitoredMember> update) {
-        lock.lock();
-        try {
-            if (!closed) {
-                updates.put(incarnation, update);
-            }
-        } finally {
-            lock.unlock();
+    private synchronized void putUpdate(long incarnation, Optional<MonitoredMember> update) {
+        if (!closed) {
+            updates.put(incarnation, update);
         }
     }
 
@@ -81,131 +74,82 @@ final class PendingChanges {
         for (MonitoredMember member : members) {
             retained.put(member.incarnation(), Optional.of(member));
         }
-        lock.lock();
-        try {
+        synchronized (this) {
             if (!closed) {
                 replacesAll = true;
                 updates = retained;
                 views = new LinkedHashMap<>();
                 policies = new LinkedHashMap<>();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
-    void onViewChanged(GroupKey group, long view) {
-        lock.lock();
-        try {
-            if (!closed) {
-                views.put(group, view);
-            }
-        } finally {
-            lock.unlock();
+    synchronized void onViewChanged(GroupKey group, long view) {
+        if (!closed) {
+            views.put(group, view);
         }
     }
 
-    void onOwnStateChanged(Set<Long> incarnations, long position) {
-        lock.lock();
-        try {
-            incarnations.forEach(incarnation -> lastChanges.add(incarnation, position));
-        } finally {
-            lock.unlock();
+    synchronized void onOwnStateChanged(Set<Long> incarnations, long position) {
+        incarnations.forEach(incarnation -> lastChanges.add(incarnation, position));
+    }
+
+    synchronized void onFingerprintChanged(long incarnation, long fingerprint) {
+        if (!closed) {
+            fingerprints.put(incarnation, fingerprint);
+            updates.computeIfPresent(incarnation, (_, update) -> update.map(one -> one.withFingerprint(fingerprint)));
         }
     }
 
-    void onFingerprintChanged(long incarnation, long fingerprint) {
-        lock.lock();
-        try {
-            if (!closed) {
-                fingerprints.put(incarnation, fingerprint);
-                updates.computeIfPresent(
-                        incarnation, (_, update) -> update.map(one -> one.withFingerprint(fingerprint)));
-            }
-        } finally {
-            lock.unlock();
-        }
+    synchronized void moveLastChangesTo(LastChangeIndex target) {
+        lastChanges.drainTo(target);
     }
 
-    void moveLastChangesTo(LastChangeIndex target) {
-        lock.lock();
-        try {
-            lastChanges.drainTo(target);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    void onPolicyChanged(GroupKey group, GroupPolicy policy) {
-        lock.lock();
-        try {
-            if (!closed) {
-                policies.put(group, policy);
-            }
-        } finally {
-            lock.unlock();
+    synchronized void onPolicyChanged(GroupKey group, GroupPolicy policy) {
+        if (!closed) {
+            policies.put(group, policy);
         }
     }
 
     /** A beat of this node was applied. The oldest ones are dropped if the loop does not take them. */
-    void onBeatApplied(long nonce) {
-        lock.lock();
-        try {
-            if (!closed) {
-                nonces.add(nonce);
-                if (nonces.size() > MAX_NONCES) {
-                    nonces.removeFirst();
-                }
+    synchronized void onBeatApplied(long nonce) {
+        if (!closed) {
+            nonces.add(nonce);
+            if (nonces.size() > MAX_NONCES) {
+                nonces.removeFirst();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
-    void setLiveNodes(List<NodeRecord> live) {
-        lock.lock();
-        try {
-            liveNodes = live;
-        } finally {
-            lock.unlock();
-        }
+    synchronized void setLiveNodes(List<NodeRecord> live) {
+        liveNodes = live;
     }
 
     /** Removes and returns all changes. The returned object does not change afterwards. */
-    Changes take() {
-        lock.lock();
-        try {
-            if (!replacesAll
-                    && updates.isEmpty()
-                    && fingerprints.isEmpty()
-                    && views.isEmpty()
-                    && policies.isEmpty()
-                    && nonces.isEmpty()) {
-                return new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), liveNodes);
-            }
-            Changes taken = new Changes(replacesAll, updates, fingerprints, views, policies, nonces, liveNodes);
-            replacesAll = false;
-            fingerprints = new LinkedHashMap<>();
-            updates = new LinkedHashMap<>();
-            views = new LinkedHashMap<>();
-            policies = new LinkedHashMap<>();
-            nonces = new ArrayList<>();
-            return taken;
-        } finally {
-            lock.unlock();
+    synchronized Changes take() {
+        if (!replacesAll
+                && updates.isEmpty()
+                && fingerprints.isEmpty()
+                && views.isEmpty()
+                && policies.isEmpty()
+                && nonces.isEmpty()) {
+            return new Changes(false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), liveNodes);
         }
+        Changes taken = new Changes(replacesAll, updates, fingerprints, views, policies, nonces, liveNodes);
+        replacesAll = false;
+        fingerprints = new LinkedHashMap<>();
+        updates = new LinkedHashMap<>();
+        views = new LinkedHashMap<>();
+        policies = new LinkedHashMap<>();
+        nonces = new ArrayList<>();
+        return taken;
     }
 
     /** Drops all further changes, because the loop has ended. */
-    void close() {
-        lock.lock();
-        try {
-            closed = true;
-            updates = new LinkedHashMap<>();
-            views = new LinkedHashMap<>();
-            policies = new LinkedHashMap<>();
-        } finally {
-            lock.unlock();
-        }
+    synchronized void close() {
+        closed = true;
+        updates = new LinkedHashMap<>();
+        views = new LinkedHashMap<>();
+        policies = new LinkedHashMap<>();
     }
 }

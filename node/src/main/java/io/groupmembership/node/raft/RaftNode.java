@@ -9,7 +9,6 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
-import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
@@ -45,7 +44,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -53,18 +51,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
@@ -82,16 +77,12 @@ public final class RaftNode implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
     private static final long RETRY_MILLIS = 100;
-    private static final long PROVEN_MILLIS = 1_000;
 
     /**
      * How many times to look for a leader, every {@link #RETRY_MILLIS} ms. This takes several election timeouts, so
      * that an election is not mistaken for a lost majority.
      */
     private static final int LEADER_POLLS = 30;
-
-    /** How many looks in a row must miss a file: one may fall into a rename. */
-    private static final int LOOKS_FOR_FILES = 3;
 
     /** How long the answer to a recovery has to reach its caller. */
     private static final Duration EXIT_DELAY = Duration.ofMillis(300);
@@ -113,6 +104,9 @@ public final class RaftNode implements Replica {
     private final FormationGate formation;
     private final CommittedIncarnationFile committedIncarnation;
     private final RaftVolume volume;
+    private final VolumeSupervisor volumeSupervisor;
+    private final FormatLevelHold formatHold;
+    private final PeerMailbox mailbox = new PeerMailbox();
     private final InboundReachability reachability;
     private final SecurityWarnings warnings;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
@@ -121,20 +115,9 @@ public final class RaftNode implements Replica {
     private final long leaderOrigin = new SecureRandom().nextLong();
     private final AtomicLong leaderBatches = new AtomicLong();
     private volatile @Nullable ServerParts running;
-    private volatile Consumer<PeerMessage> hearer = message -> {};
     private volatile boolean stopping;
     private volatile boolean caughtUp;
     private volatile List<String> settlingNodes = List.of();
-
-    private volatile Optional<Loss> loss = Optional.empty();
-
-    /** Used only by the scheduler's thread. */
-    private int looksWithoutFiles;
-
-    private record Loss(String reason, long sinceNanos) {}
-
-    /** What this node tells the others: {@link #formats}, or less while it adds a peer. */
-    private volatile FormatSupport reportedFormats;
 
     /**
      * Whether the state has reached this node's recovery epoch. Before that, it would assign incarnations of the
@@ -148,7 +131,6 @@ public final class RaftNode implements Replica {
             RaftServer.Division division,
             BatchSender sender,
             GroupCommit commit,
-            PeerMessageSender link,
             LogPositionClient positions,
             ReadIndexRounds reads) {}
 
@@ -170,7 +152,11 @@ public final class RaftNode implements Replica {
         this.identity = identity;
         this.settings = settings;
         this.formats = FormatSupport.ofThisRelease(settings.maxFormatLevel());
-        this.reportedFormats = formats;
+        this.formatHold = new FormatLevelHold(
+                formats,
+                settings.requestTimeout(),
+                this,
+                () -> requireStarted().commit.barrier());
         this.holder = new StateHolder(new MembershipState(identity.clusterId()));
         this.budget = new StateBudget(
                 identity.self().nodeId(), NodeCapacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
@@ -180,6 +166,7 @@ public final class RaftNode implements Replica {
         this.formation = new FormationGate(identity.dataDirectory(), identity.minimumPeers());
         this.committedIncarnation = new CommittedIncarnationFile(identity.dataDirectory());
         this.volume = new RaftVolume(identity, RaftSettings.storageDirectory(identity));
+        this.volumeSupervisor = new VolumeSupervisor(identity.self(), volume);
         this.reachability =
                 new InboundReachability(HostPort.isAddress(identity.self().host()), System::nanoTime);
         this.warnings = SecurityWarnings.ofThisProcess(settings, identity);
@@ -234,7 +221,7 @@ public final class RaftNode implements Replica {
                         identity,
                         settings.snapshotEntries(),
                         holder,
-                        () -> reportedFormats,
+                        formatHold::reported,
                         new StateMachineCallbacks(),
                         System::currentTimeMillis))
                 .build();
@@ -260,15 +247,14 @@ public final class RaftNode implements Replica {
                 sender::send,
                 holder::whenApplied);
         commit.start();
-        PeerMessageSender link =
-                new PeerMessageSender(division, client, reconnector, message -> hearer.accept(message));
         LogPositionClient positions = new LogPositionClient(groupId, tls);
         ReadIndexRounds reads = new ReadIndexRounds(
                 new DivisionReadPeers(division, positions),
                 holder::whenApplied,
                 commit::barrier,
                 settings.queueCapacity());
-        running = new ServerParts(server, division, sender, commit, link, positions, reads);
+        mailbox.connect(new PeerMessageSender(division, client, reconnector, mailbox::deliver));
+        running = new ServerParts(server, division, sender, commit, positions, reads);
         watchdog.start(division, () -> LeadershipTransfer.stepDown(server, division));
         var _ = scheduler.scheduleWithFixedDelay(
                 new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability),
@@ -276,21 +262,23 @@ public final class RaftNode implements Replica {
                 CapacityPoller.PERIOD.toMillis(),
                 TimeUnit.MILLISECONDS);
         catchUp(commit);
-        var _ = scheduler.scheduleWithFixedDelay(this::note, PROVEN_MILLIS, PROVEN_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(
+                this::checkVolumeOrStop,
+                VolumeSupervisor.PERIOD_MILLIS,
+                VolumeSupervisor.PERIOD_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
-    private void note() {
-        Optional<String> missing = stopping ? Optional.empty() : volume.findMissingFile();
-        looksWithoutFiles = missing.isPresent() ? looksWithoutFiles + 1 : 0;
-        if (looksWithoutFiles == LOOKS_FOR_FILES) {
-            stopWithoutFiles(missing.orElseThrow());
-        }
-        if (missing.isPresent() || stopping) {
+    /** Stops the node if its files are gone. Otherwise saves its progress, and checks who can read the volume. */
+    private void checkVolumeOrStop() {
+        boolean complete = !stopping && volumeSupervisor.checkFiles(this::stopWithoutFiles);
+        // a stop may have begun while the check waited for the disk
+        if (!complete || stopping) {
             return;
         }
         warnings.refresh();
         committedIncarnation.saveIfHigher(holder.read(MembershipState::lastIncarnation));
-        division().ifPresent(this::noteReached);
+        division().ifPresent(volumeSupervisor::saveWatermark);
     }
 
     /** Acknowledges nothing more. The only node of a cluster stays up, so that its state can be backed up. */
@@ -304,30 +292,11 @@ public final class RaftNode implements Replica {
             return;
         }
         stopping = true;
-        String reason = missing + ", and this node has the last copy of the state in memory: back it up before it ends";
-        loss = Optional.of(new Loss(reason, System.nanoTime()));
-        LOG.error(
-                "{}, with gm backup FILE --admin {}",
-                reason,
-                new HostPort(identity.self().host(), identity.self().adminPort()));
+        volumeSupervisor.recordLoss(missing);
         watchdog.close();
         parts.commit.close();
         // not on this thread, which may be one that the server waits for
         Thread.ofPlatform().name("raft-close").daemon().start(() -> close(parts));
-    }
-
-    /** Records how far the log has come. Ratis considers an entry committed only after it was flushed here too. */
-    private void noteReached(RaftServer.Division division) {
-        try {
-            RaftStorageMetadata vote =
-                    division.getRaftStorage().getMetadataFile().getMetadata();
-            volume.saveWatermark(
-                    division.getRaftLog().getLastCommittedIndex(),
-                    vote.getTerm(),
-                    vote.getVotedFor().toString());
-        } catch (IOException | IllegalStateException e) {
-            LOG.debug("the position of the log is not known now", e);
-        }
     }
 
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
@@ -417,7 +386,7 @@ public final class RaftNode implements Replica {
 
         @Override
         public void onPeerMessage(PeerMessage message) {
-            hearer.accept(message);
+            mailbox.deliver(message);
         }
 
         @Override
@@ -445,14 +414,14 @@ public final class RaftNode implements Replica {
         stopping = true;
         watchdog.close();
         ServerParts parts = running;
-        if (parts == null || loss.isPresent()) {
+        if (parts == null || lostVolume().isPresent()) {
             return;
         }
         parts.commit.close();
         if (parts.division.getInfo().isLeader()) {
             LeadershipTransfer.transferToAnyFollower(parts.server, parts.division, timeout);
         }
-        noteReached(parts.division);
+        volumeSupervisor.saveWatermark(parts.division);
         close(parts);
         scheduler.shutdownNow();
         try {
@@ -500,57 +469,18 @@ public final class RaftNode implements Replica {
         return parts == null ? Map.of() : new PeerFormatQuery(parts.division, parts.positions).queryAll(timeout);
     }
 
-    /** Like {@link #queryFormatSupport(Duration)}, for a peer that is not in the configuration yet. */
-    public CompletableFuture<Optional<FormatSupport>> formatSupport(RaftState.Peer peer, Duration timeout) {
-        ServerParts parts = running;
-        return parts == null
-                ? notStarted()
-                : new PeerFormatQuery(parts.division, parts.positions).query(RaftPeers.peer(peer), timeout);
+    /** @throws UnavailableException if the server has not started yet */
+    public NewPeerQuery newPeerQuery() {
+        ServerParts parts = requireStarted();
+        return new NewPeerQuery(parts.division, parts.positions, budget, scheduler);
     }
 
-    /** Why a peer that is not in the configuration yet has no room for the state; empty if it has, or does not say. */
-    public CompletableFuture<Optional<String>> capacityRefusal(RaftState.Peer peer, Duration timeout) {
-        ServerParts parts = running;
-        RaftPeer asked = RaftPeers.peer(peer);
-        return parts == null
-                ? notStarted()
-                : parts.positions
-                        .request(asked, timeout)
-                        .thenApply(LogPosition::capacity)
-                        .exceptionally(_ -> Optional.empty())
-                        .thenApplyAsync(
-                                capacity -> capacity.flatMap(
-                                        room -> budget.refusalOf(RaftPeers.nodeId(asked.getId()), room)),
-                                scheduler);
+    private ServerParts requireStarted() {
+        return Optional.ofNullable(running).orElseThrow(() -> new UnavailableException("this node is starting", false));
     }
 
-    /**
-     * Keeps the format level from rising above that of a new peer, until {@link #releaseLevel}. The other nodes don't
-     * know that peer yet, but they ask this one.
-     *
-     * @return completes once the state has every rise above that level that this node has allowed before
-     */
-    public CompletableFuture<Void> holdLevelAt(int level) {
-        if (level >= formats.known()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        ServerParts parts = running;
-        if (parts == null
-                || formats.highestAllowed()
-                        <= Math.max(level, read(MembershipState::level).number())) {
-            return barrier();
-        }
-        reportedFormats = new FormatSupport(formats.known(), OptionalInt.of(level), true);
-        // a node that has its answer waits for the other answers, for a barrier, and for its commit
-        Duration inFlight =
-                FormatGate.QUERY_TIMEOUT.plus(settings.requestTimeout().multipliedBy(2));
-        return CompletableFuture.runAsync(
-                        () -> {}, CompletableFuture.delayedExecutor(inFlight.toMillis(), TimeUnit.MILLISECONDS))
-                .thenCompose(_ -> parts.commit.barrier());
-    }
-
-    public void releaseLevel() {
-        reportedFormats = formats;
+    public FormatLevelHold formatHold() {
+        return formatHold;
     }
 
     /**
@@ -609,12 +539,7 @@ public final class RaftNode implements Replica {
                 parts.division,
                 caughtUp,
                 contents.orElse(null),
-                loss.map(lost -> new RaftState.Stall(
-                                Subsystem.VOLUME.word(),
-                                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lost.sinceNanos),
-                                lost.reason))
-                        .or(watchdog::stall)
-                        .orElse(null),
+                volumeSupervisor.loss().or(watchdog::stall).orElse(null),
                 settlingNodes,
                 budget.limits(),
                 formation.awaitedPeers(),
@@ -635,7 +560,7 @@ public final class RaftNode implements Replica {
 
     @Override
     public Optional<String> lostVolume() {
-        return loss.map(Loss::reason);
+        return volumeSupervisor.loss().map(RaftState.Stall::reason);
     }
 
     /** Serves clients if the configuration has so many peers. */
@@ -692,31 +617,8 @@ public final class RaftNode implements Replica {
                 .orElse(Set.of());
     }
 
-    // ---- messages
-
-    /**
-     * Sets the receiver of other nodes' messages, before the start. It is called on any thread and must return at once.
-     */
-    public void onMessage(Consumer<PeerMessage> newHearer) {
-        hearer = newHearer;
-    }
-
-    /** The link for messages outside the log; empty before the start. */
-    Optional<PeerMessageSender> link() {
-        return Optional.ofNullable(running).map(ServerParts::link);
-    }
-
-    /** Sends a message to the leader, if there is one; it may get lost. */
-    public void sendToLeader(PeerMessage message) {
-        link().ifPresent(link -> link.sendToLeader(message));
-    }
-
-    public void sendToOthers(PeerMessage message) {
-        link().ifPresent(link -> link.sendToOthers(message));
-    }
-
-    public void sendTo(String toNodeId, PeerMessage message) {
-        link().ifPresent(link -> link.sendTo(toNodeId, message));
+    public PeerMailbox mailbox() {
+        return mailbox;
     }
 
     /**
@@ -761,7 +663,7 @@ public final class RaftNode implements Replica {
         }
     }
 
-    // ---- for the rest of this package
+    // ---- for administration and metrics
 
     public Optional<RaftServer> server() {
         return Optional.ofNullable(running).map(ServerParts::server);

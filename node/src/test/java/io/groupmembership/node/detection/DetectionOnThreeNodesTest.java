@@ -133,7 +133,7 @@ class DetectionOnThreeNodesTest {
         String going = cluster.follower();
         // When
         node(going).beating = false;
-        node(going).leaderDuty.leave(TestCluster.TIMEOUT);
+        node(going).leaderLoop.leave(TestCluster.TIMEOUT);
         // Then
         Optional<NodeRecord> gone = cluster.node(cluster.leader()).read(state -> state.node(going));
         assertThat(gone).hasValueSatisfying(record -> assertThat(record.live()).isFalse());
@@ -152,8 +152,8 @@ class DetectionOnThreeNodesTest {
                 .until(() ->
                         nodes.keySet().stream().allMatch(nodeId -> node(heardBy).hasHeardOfMissing(nodeId)));
         // When two nodes suspect one member each
-        node("node-1").talk.onSuspected(List.of(target("a")));
-        node("node-2").talk.onSuspected(List.of(target("b")));
+        node("node-1").messenger.onSuspected(List.of(target("a")));
+        node("node-2").messenger.onSuspected(List.of(target("b")));
         await().atMost(TestCluster.TIMEOUT)
                 .until(() -> node(heardBy).suspected().containsAll(Set.of("a", "b")));
         assertThat(view().members()).hasSize(3);
@@ -169,7 +169,7 @@ class DetectionOnThreeNodesTest {
         untilAllAreLive();
         Evidence.Probe cause = new Evidence.Probe("node-1", "pod", "its pod was deleted");
         nodes.values()
-                .forEach(node -> node.leaderDuty.setExplainer(target -> new Command.Removal(
+                .forEach(node -> node.leaderLoop.setExplainer(target -> new Command.Removal(
                         target.group(),
                         target.memberId(),
                         target.incarnation(),
@@ -193,7 +193,7 @@ class DetectionOnThreeNodesTest {
 
         await().atMost(TestCluster.TIMEOUT).until(() -> {
             node("node-1")
-                    .talk
+                    .messenger
                     .onSeatReports(Member.THREE_SEATS.stream()
                             .map(seat -> new PeerMessage.SeatReport(seat, PeerMessage.SeatState.EXPIRED, target))
                             .toList());
@@ -218,7 +218,7 @@ class DetectionOnThreeNodesTest {
         PeerMessage.ProbeRequest old = new PeerMessage.ProbeRequest(GROUP, "a", member.incarnation() + 1, 1);
         // When it is asked, as often as it takes to be heard
         await().atMost(TestCluster.TIMEOUT).until(() -> {
-            node("node-1").talk.requestProbes(List.of(old, question));
+            node("node-1").messenger.requestProbes(List.of(old, question));
             return !node("node-2").detector.probed.isEmpty()
                     && !node("node-3").detector.probed.isEmpty();
         });
@@ -229,7 +229,7 @@ class DetectionOnThreeNodesTest {
         PeerMessage.ProbeResult finding =
                 new PeerMessage.ProbeResult(member.incarnation(), member.assignmentEpoch(), true);
         await().atMost(TestCluster.TIMEOUT).until(() -> {
-            node("node-2").talk.sendProbeResults("node-1", List.of(finding));
+            node("node-2").messenger.sendProbeResults("node-1", List.of(finding));
             return !node("node-1").detector.findings.isEmpty();
         });
         // Then
@@ -277,8 +277,8 @@ class DetectionOnThreeNodesTest {
     private static final class Node {
         private final String nodeId;
         private final RaftNode raft;
-        private final LeaderLoop leaderDuty;
-        private final PeerMessenger talk;
+        private final LeaderLoop leaderLoop;
+        private final PeerMessenger messenger;
         private final Detector detector = new Detector();
         private final AtomicLong nonces = new AtomicLong();
         private final Set<Long> beaten = ConcurrentHashMap.newKeySet();
@@ -294,22 +294,22 @@ class DetectionOnThreeNodesTest {
             String address = "http://" + nodeId;
             Command.NodeUp self =
                     new Command.NodeUp(nodeId, address, nodeId + ":7731", NodeRecord.hashKey(nodeId, address, "test"));
-            leaderDuty = new LeaderLoop(raft, self, TIMING, System::nanoTime);
+            leaderLoop = new LeaderLoop(raft, self, TIMING, System::nanoTime);
             // numbers of another range on each node
             nonces.set(Integer.toUnsignedLong(nodeId.hashCode()) << 20);
             AvailabilityTracker missed = new AvailabilityTracker();
-            talk = new PeerMessenger(
-                    nodeId, nodeId.hashCode(), TIMING, raft, leaderDuty, missed, new FailoverRunner(raft, missed));
-            talk.setDetector(detector);
+            messenger = new PeerMessenger(
+                    nodeId, nodeId.hashCode(), TIMING, raft, leaderLoop, missed, new FailoverRunner(raft, missed));
+            messenger.setDetector(detector);
         }
 
         void start() {
-            raft.onMessage(message -> {
+            raft.mailbox().setReceiver(message -> {
                 heard.add(message);
-                talk.onMessage(message);
+                messenger.onMessage(message);
             });
             raft.addListener(new MonitorAssignments(nodeId, raft, detector));
-            leaderDuty.start();
+            leaderLoop.start();
             var _ = beats.scheduleWithFixedDelay(this::beat, 0, BEAT.toMillis(), TimeUnit.MILLISECONDS);
         }
 
@@ -317,7 +317,7 @@ class DetectionOnThreeNodesTest {
             if (beating) {
                 long nonce = nonces.incrementAndGet();
                 beaten.add(nonce);
-                talk.onBeat(nonce, missing);
+                messenger.onBeat(nonce, missing);
             }
         }
 
@@ -342,8 +342,8 @@ class DetectionOnThreeNodesTest {
 
         void stop() {
             beats.shutdownNow();
-            leaderDuty.close();
-            talk.close();
+            leaderLoop.close();
+            messenger.close();
         }
     }
 

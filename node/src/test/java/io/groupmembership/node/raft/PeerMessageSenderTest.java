@@ -37,7 +37,7 @@ class PeerMessageSenderTest {
         for (String nodeId : cluster.nodeIds()) {
             ConcurrentLinkedQueue<PeerMessage> messages = new ConcurrentLinkedQueue<>();
             heard.put(nodeId, messages);
-            cluster.node(nodeId).onMessage(messages::add);
+            cluster.node(nodeId).mailbox().setReceiver(messages::add);
         }
         cluster.leader();
     }
@@ -56,19 +56,19 @@ class PeerMessageSenderTest {
         return messages == null ? List.of() : List.copyOf(messages);
     }
 
-    private void tellUntilHeard(Runnable tell, String by, PeerMessage message) {
+    private void sendUntilReceived(Runnable send, String by, PeerMessage message) {
         await().atMost(TestCluster.TIMEOUT).until(() -> {
-            tell.run();
+            send.run();
             return heardBy(by).contains(message);
         });
     }
 
     @Test
     void aMessageToTheLeaderReachesItFromAnyNode() {
-        for (String teller : cluster.nodeIds()) {
-            PeerMessage message = findingOf(teller, 1);
+        for (String sender : cluster.nodeIds()) {
+            PeerMessage message = findingOf(sender, 1);
             await().atMost(TestCluster.TIMEOUT).until(() -> {
-                cluster.node(teller).sendToLeader(message);
+                cluster.node(sender).mailbox().sendToLeader(message);
                 return heardBy(cluster.leader()).contains(message);
             });
         }
@@ -77,10 +77,10 @@ class PeerMessageSenderTest {
     @Test
     void aBroadcastReachesEveryNodeButTheSender() {
         PeerMessage message = findingOf("node-1", 1);
-        Runnable tell = () -> cluster.node("node-1").sendToOthers(message);
+        Runnable send = () -> cluster.node("node-1").mailbox().sendToOthers(message);
 
-        tellUntilHeard(tell, "node-2", message);
-        tellUntilHeard(tell, "node-3", message);
+        sendUntilReceived(send, "node-2", message);
+        sendUntilReceived(send, "node-3", message);
 
         assertThat(heardBy("node-1")).isEmpty();
     }
@@ -89,7 +89,7 @@ class PeerMessageSenderTest {
     void aMessageToOneNodeReachesOnlyThatNode() {
         PeerMessage message = findingOf("node-2", 1);
 
-        tellUntilHeard(() -> cluster.node("node-2").sendTo("node-3", message), "node-3", message);
+        sendUntilReceived(() -> cluster.node("node-2").mailbox().sendTo("node-3", message), "node-3", message);
 
         assertThat(heardBy("node-1")).isEmpty();
         assertThat(heardBy("node-2")).isEmpty();
@@ -99,10 +99,10 @@ class PeerMessageSenderTest {
     void aNodeHearsAtOnceWhatItTellsItself() {
         PeerMessage message = findingOf("node-1", 1);
 
-        cluster.node("node-1").sendTo("node-1", message);
+        cluster.node("node-1").mailbox().sendTo("node-1", message);
 
         assertThat(heardBy("node-1")).containsExactly(message);
-        cluster.node("node-1").sendTo("node-9", message);
+        cluster.node("node-1").mailbox().sendTo("node-9", message);
         assertThat(heardBy("node-1")).hasSize(1);
     }
 
@@ -110,20 +110,20 @@ class PeerMessageSenderTest {
     void aStoppedNodeDoesNotKeepABroadcastFromTheOthers() {
         cluster.stop(cluster.follower());
         List<String> left = cluster.nodeIds().stream().filter(this::runs).toList();
-        RaftNode teller = cluster.node(left.getFirst());
+        RaftNode sender = cluster.node(left.getFirst());
 
         for (int i = 0; i < 200; i++) {
             PeerMessage message = findingOf(left.getFirst(), i);
-            teller.sendToOthers(message);
+            sender.mailbox().sendToOthers(message);
         }
 
         PeerMessage last = findingOf(left.getFirst(), 1_000);
-        tellUntilHeard(() -> teller.sendToOthers(last), left.getLast(), last);
+        sendUntilReceived(() -> sender.mailbox().sendToOthers(last), left.getLast(), last);
     }
 
     private boolean runs(String nodeId) {
         try {
-            return cluster.node(nodeId).link().isPresent();
+            return cluster.node(nodeId).server().isPresent();
         } catch (IllegalArgumentException e) {
             return false;
         }
@@ -151,6 +151,6 @@ class PeerMessageSenderTest {
         assertThat(heardBy("node-1")).isEmpty();
         // and the node goes on
         PeerMessage message = findingOf("node-2", 1);
-        tellUntilHeard(() -> cluster.node("node-2").sendTo("node-1", message), "node-1", message);
+        sendUntilReceived(() -> cluster.node("node-2").mailbox().sendTo("node-1", message), "node-1", message);
     }
 }

@@ -3,6 +3,7 @@ package io.groupmembership.node.raft.configuration;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.FormatLevelHold;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.replica.FormatGate;
 import io.groupmembership.node.raft.replica.RefusedException;
@@ -26,7 +27,7 @@ record NewPeerCheck(RaftNode raft) {
 
     /**
      * Blocks until the peers may be added. The format level then stays within their reach until {@link
-     * RaftNode#releaseLevel}.
+     * FormatLevelHold#release}.
      *
      * @throws RefusedException if a peer can't take part
      * @throws UnavailableException if a peer does not answer
@@ -37,17 +38,17 @@ record NewPeerCheck(RaftNode raft) {
         }
         List<NewPeer> answers = peers.stream().map(this::awaitFormats).toList();
         for (RaftState.Peer peer : peers) {
-            raft.capacityRefusal(peer, START_TIMEOUT).join().ifPresent(refusal -> {
+            raft.newPeerQuery().capacityRefusal(peer, START_TIMEOUT).join().ifPresent(refusal -> {
                 throw new RefusedException(refusal);
             });
         }
         // first, so that a refusal need not wait for the hold
         answers.forEach(this::check);
-        raft.holdLevelAt(answers.stream()
-                        .mapToInt(peer -> peer.formats().highestAllowed())
-                        .min()
-                        .orElseThrow())
-                .join();
+        int lowest = answers.stream()
+                .mapToInt(peer -> peer.formats().highestAllowed())
+                .min()
+                .orElseThrow();
+        raft.formatHold().holdAt(lowest).join();
         answers.forEach(this::check);
     }
 
@@ -66,8 +67,9 @@ record NewPeerCheck(RaftNode raft) {
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
         NewPeerPortCheck.await(leaderId, peer, START_TIMEOUT);
         while (true) {
-            Optional<FormatSupport> formats =
-                    raft.formatSupport(peer, FormatGate.QUERY_TIMEOUT).join();
+            Optional<FormatSupport> formats = raft.newPeerQuery()
+                    .formatSupport(peer, FormatGate.QUERY_TIMEOUT)
+                    .join();
             if (formats.isPresent()) {
                 return new NewPeer(nodeId, formats.get());
             }

@@ -60,7 +60,7 @@ public final class RaftAdministrator implements RaftAdministration {
             return CompletableFuture.completedFuture(expectedPeerIds)
                     .thenCompose(expected -> begin(server, division, expected, peers))
                     .whenComplete((_, _) -> {
-                        raft.releaseLevel();
+                        raft.formatHold().release();
                         changing.set(false);
                     });
         });

@@ -70,7 +70,7 @@ public final class RaftVolume {
         } else if (Files.exists(started) || last.index() >= 0 || last.term() > 0) {
             throw new InvalidSetupException("the Raft log of this node is gone: " + current.resolve(VoteFile.NAME)
                     + " does not exist, although the node had started before. Restore the data directory. "
-                    + VolumeCheck.advice(identity.self().nodeId()));
+                    + advice(identity.self().nodeId()));
         }
         if (!watermarkFile.exists()) {
             watermarkFile.create(last);
@@ -98,7 +98,7 @@ public final class RaftVolume {
 
     private DamagedDataException unverifiable(String what) {
         return new DamagedDataException(what + ": the log may be incomplete, and that can't be checked. "
-                + VolumeCheck.advice(identity.self().nodeId()));
+                + advice(identity.self().nodeId()));
     }
 
     private void refuseOtherPeer(Watermark before) {
@@ -206,6 +206,7 @@ public final class RaftVolume {
 
     /** The advice for a volume that can't be trusted. */
     public static String advice(String nodeId) {
-        return VolumeCheck.advice(nodeId);
+        return "Replace this node with a new peer, which gets its data from the others: gm nodes replace " + nodeId
+                + " (on Kubernetes: delete its claim and its pod). If this was the only node, restore a backup";
     }
 }

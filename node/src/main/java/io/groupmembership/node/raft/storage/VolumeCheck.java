@@ -91,13 +91,7 @@ final class VolumeCheck {
     }
 
     private DamagedDataException damaged(String what) {
-        return new DamagedDataException(what + ". " + advice(nodeId));
-    }
-
-    /** The advice for a volume that can't be trusted. */
-    static String advice(String nodeId) {
-        return "Replace this node with a new peer, which gets its data from the others: gm nodes replace " + nodeId
-                + " (on Kubernetes: delete its claim and its pod). If this was the only node, restore a backup";
+        return new DamagedDataException(what + ". " + RaftVolume.advice(nodeId));
     }
 
     // ---- the vote
