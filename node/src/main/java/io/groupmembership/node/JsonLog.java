@@ -12,7 +12,7 @@ import org.jboss.logmanager.handlers.ConsoleHandler;
 /** Writes the log as JSON, one object per line, if {@code gm.log-json} is set. */
 @ApplicationScoped
 class JsonLog {
-    /** Runs before any part of the node starts and logs. */
+    /** This priority runs before any part of the node starts and logs. */
     private static final int FIRST = 1;
 
     void onStart(@Observes @Priority(FIRST) StartupEvent event, NodeSettings settings) {

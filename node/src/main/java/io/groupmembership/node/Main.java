@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** Starts a node once its identity is known. */
 @QuarkusMain
 public final class Main {
-    /** Less than the 30 s after which Kubernetes kills a node, so that the log has the reason. */
+    /**
+     * How long a shutdown may take. Kubernetes kills a node after 30 s; halting earlier leaves the reason in the log.
+     */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(25);
 
     private static final int MAX_PORT = 65_535;
@@ -64,7 +66,10 @@ public final class Main {
         Quarkus.run(null, Main::exit, arguments);
     }
 
-    /** A stop waits for the disk and for other threads. Ending it early is as safe as a crash. */
+    /**
+     * Halts the process if the shutdown takes too long, which it can because it waits for the disk and for other
+     * threads. Halting is as safe as a crash.
+     */
     private static void haltIfShutdownHangs() {
         ProcessExit.HALT.exitAfter(
                 SHUTDOWN_TIMEOUT,
@@ -72,7 +77,7 @@ public final class Main {
                         + " s, and ends as in a crash; nothing that it acknowledged is lost");
     }
 
-    /** For {@code gm backup --volume}: writes the backup to standard output, and starts no node. */
+    /** Implements {@code gm backup --volume}: writes the backup to standard output, and starts no node. */
     private static int backUp(Path dataDirectory) {
         try {
             OfflineBackup.backUp(dataDirectory, System.currentTimeMillis(), System.out)
@@ -87,7 +92,9 @@ public final class Main {
         }
     }
 
-    /** As Quarkus' exit handler, this also replaces its own report of a failed start. */
+    /**
+     * Prints the failure, if any, and exits. As Quarkus' exit handler, it replaces Quarkus' report of a failed start.
+     */
     private static void exit(int exitCode, @Nullable Throwable failure) {
         if (failure == null) {
             System.exit(exitCode);
@@ -110,7 +117,10 @@ public final class Main {
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 
-    /** Waits to be formed if there is no cluster file and the volume is empty. */
+    /**
+     * Loads the identity and locks the data directory. If there is no cluster file and the volume is empty, it first
+     * waits until the node is formed.
+     */
     private static NodeIdentity awaitIdentity(String nodeId, Path dataDirectory, NodeTls tls) {
         Optional<Integer> healthPort = setting("gm.health-port")
                 .filter(text -> !text.isEmpty())

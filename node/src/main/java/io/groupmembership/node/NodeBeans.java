@@ -17,7 +17,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 
-/** Produces the parts of a node that don't depend on the CDI container. */
+/** Provides CDI beans for the parts of a node that are plain Java objects. */
 @ApplicationScoped
 public class NodeBeans {
     @Produces

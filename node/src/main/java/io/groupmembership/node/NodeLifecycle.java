@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public class NodeLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
 
-    /** After all listeners to the state have registered. */
+    /** This priority starts the node after all state listeners have registered. */
     private static final int LAST = 10_000;
 
     private static final BootClock CLOCK = BootClock.system();
@@ -165,7 +165,7 @@ public class NodeLifecycle {
         }
     }
 
-    /** The detector, once the node has started. */
+    /** Returns the failure detector, or null before the node has started. */
     public @Nullable HeartbeatDetector detector() {
         return detector;
     }

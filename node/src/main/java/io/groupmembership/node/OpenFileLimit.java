@@ -18,12 +18,14 @@ public record OpenFileLimit(long max) {
                         : Long.MAX_VALUE);
     }
 
-    /** The limit on client connections. */
     public int maxClientConnections() {
         return share(2, 5);
     }
 
-    /** The limit on streams. It is lower, so that connections remain for requests, and for refusing further streams. */
+    /**
+     * Returns the limit on streams. It is below the limit on connections, so that connections remain for requests, and
+     * for refusing further streams.
+     */
     public int maxStreams() {
         return share(8, 25);
     }

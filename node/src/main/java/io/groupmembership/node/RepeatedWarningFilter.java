@@ -20,11 +20,17 @@ public final class RepeatedWarningFilter implements Filter {
     private static final Pattern SOURCES = Pattern.compile(
             "org\\.apache\\.ratis\\.(grpc\\.server\\.GrpcLogAppender|thirdparty\\.io\\.grpc\\.netty\\..*)");
 
-    /** A follower is slightly behind, a leader steps down, or the line repeats the previous one. */
+    /**
+     * Matches warnings that are never logged: a follower is slightly behind, a leader steps down, or the line repeats
+     * the previous one.
+     */
     private static final Pattern ROUTINE =
             Pattern.compile("INCONSISTENCY|is interrupted|Follower failed \\(request|\\(Repeated \\d+ times");
 
-    /** Counters and indexes, but not the digits of a name such as node-2. */
+    /**
+     * Matches what differs between repeats of a warning: counters and indexes, but not the digits of a name such as
+     * node-2.
+     */
     private static final Pattern NUMBERS = Pattern.compile("(?<![-\\w])\\d+|request=.*");
 
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);

@@ -18,7 +18,7 @@ final class StartupErrors {
 
     private StartupErrors() {}
 
-    /** The mistake in the configuration, on one line; empty if the failure has another cause. */
+    /** Describes the configuration error on one line; empty if the failure has another cause. */
     static Optional<String> configurationError(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             Optional<String> configurationError = switch (cause) {

@@ -5,15 +5,15 @@ import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
 
-/** Sends a trace of each request to a collector, if {@code gm.traces} names one. Quarkus creates and sends them. */
+/** Makes Quarkus send a trace of each request to the collector that {@code gm.traces} names. */
 final class TracingSettings {
     private TracingSettings() {}
 
     /**
-     * Quarkus' settings for a collector.
+     * Returns Quarkus' settings for a collector.
      *
      * @param collector a URL as in {@code http://collector:4318}
-     * @param attributes of the resource, as the user has set them
+     * @param attributes the OpenTelemetry resource attributes that the user has set
      * @throws InvalidSetupException if it is not a URL
      */
     static Map<String, String> forCollector(String collector, String nodeId, Optional<String> attributes) {

@@ -52,7 +52,7 @@ import java.util.stream.Collectors;
 class AdminRoutes {
     static final int BODY_BYTES = 64 * 1024;
 
-    /** Apart from that of the clients, who must not keep administrators out. */
+    /** The memory for request bodies. It is separate from the clients' quota, so they can't lock administrators out. */
     private final Quota bodies = new Quota(16 * BODY_BYTES);
 
     private final Replica replica;
@@ -111,7 +111,7 @@ class AdminRoutes {
         return router;
     }
 
-    /** Refuses a policy that a group would be refused, and changes nothing. */
+    /** Validates a group's policy without changing anything. */
     private CompletableFuture<?> checkPolicy(RoutingContext http) {
         var _ = PolicyValidation.policy(CollectedBody.json(http, Policy.class), timing);
         return CompletableFuture.completedFuture(null);
@@ -229,7 +229,8 @@ class AdminRoutes {
      * Validates a request to form this node, whether or not it is formed already.
      *
      * @return what to write to the volume; empty if the volume already says the same
-     * @throws io.groupmembership.node.http.problem.ProblemException 400 for an invalid field, 409 if the volume says otherwise
+     * @throws io.groupmembership.node.http.problem.ProblemException 400 for an invalid field, 409 if the volume says
+     *     otherwise
      */
     static Optional<ClusterFormation> decideFormation(VolumeMetadata volume, FormRequest request) {
         return switch (FormRequestDecision.of(volume, request)) {

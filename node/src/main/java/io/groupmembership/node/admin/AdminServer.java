@@ -37,7 +37,7 @@ class AdminServer {
         this.tls = tls;
     }
 
-    /** A node that can't listen does not start; the exception names the port. */
+    /** Opens the port. A node that can't listen does not start; the exception names the port. */
     void start(@Observes StartupEvent event) {
         HostPort at = new HostPort(identity.bind(), identity.self().adminPort());
         HttpServerOptions options = new HttpServerOptions()

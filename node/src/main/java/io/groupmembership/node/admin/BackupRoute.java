@@ -45,7 +45,7 @@ final class BackupRoute {
     static final String PATH = "/v1/backup";
     static final String FILE_NAME = "backup.sending";
 
-    /** Before the resources, but after {@code RequestGate}. */
+    /** The order of this route: before the resources, but after {@code RequestGate}. */
     private static final int BEFORE_RESOURCES = 900;
 
     private static final int CHUNK_BYTES = 64 * 1024;
@@ -88,7 +88,10 @@ final class BackupRoute {
         });
     }
 
-    /** Leaves the last part to the caller: a client that has it may ask for the next backup at once. */
+    /**
+     * Sends the backup except for its last chunk, which it returns. A client may request the next backup as soon as it
+     * has that chunk, so this route must be free by then.
+     */
     private Future<Buffer> send(HttpServerResponse response) {
         try {
             return Future.succeededFuture(
@@ -100,7 +103,9 @@ final class BackupRoute {
         }
     }
 
-    /** There is no place for a file, but the state no longer changes. */
+    /**
+     * Streams the state of a node that has lost its volume. No file can be written, but the state no longer changes.
+     */
     private Buffer sendLastCopy(HttpServerResponse response) {
         VolumeOwner owner = new VolumeOwner(
                 identity.self().nodeId(),
@@ -128,12 +133,12 @@ final class BackupRoute {
         });
     }
 
-    /** The idle timeout of the connection limits this wait. */
+    /** Waits for a write, at most until the idle timeout of the connection. */
     private static void await(Future<Void> written) {
         written.toCompletionStage().toCompletableFuture().join();
     }
 
-    /** Holds one part in memory at a time. The file is gone when this ends, however it does. */
+    /** Writes the backup to a file and sends it, one chunk at a time. The file is always deleted afterwards. */
     private Buffer sendAllButLastChunk(HttpServerResponse response) throws IOException {
         replica.barrier().join();
         try {
@@ -175,7 +180,7 @@ final class BackupRoute {
         }
     }
 
-    /** Reads the file again, because no entry is applied while it is written. */
+    /** Computes the checksum in a second pass, to shorten the first: no entry is applied while the file is written. */
     private String sha256() throws IOException {
         MessageDigest digest = BackupFrame.newSha256();
         Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));

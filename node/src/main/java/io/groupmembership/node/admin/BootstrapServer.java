@@ -32,10 +32,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node with an empty volume waits here until it is formed, that is, told which cluster it belongs to. At the admin
- * port it says who it is, and accepts a backup and the request to form it. At the clients' port it is alive but not ready, and
- * answers everything else with 503. A node never creates a cluster on its own: two nodes that did would be two
- * clusters.
+ * Serves the ports of a node with an empty volume until the node is formed, that is, told which cluster it belongs to.
+ * At the admin port it reports the node's identity, and accepts a backup and the request to form it. At the clients'
+ * port it is alive but not ready, and answers everything else with 503. A node never creates a cluster on its own: two
+ * nodes that did would be two clusters.
  */
 public final class BootstrapServer implements AutoCloseable {
     private static final int BACKLOG = 16;
@@ -112,7 +112,10 @@ public final class BootstrapServer implements AutoCloseable {
         now.ifPresent(formed::complete);
     }
 
-    /** Returns the new volume if this changed it. Requests don't run concurrently: the server has one thread. */
+    /**
+     * Handles a request to form the node, and returns the new metadata if it succeeded. Requests don't run
+     * concurrently: the server has one thread.
+     */
     private Optional<VolumeMetadata> form(HttpExchange exchange) throws IOException {
         try {
             byte[] body = exchange.getRequestBody().readNBytes(AdminRoutes.BODY_BYTES + 1);
@@ -154,7 +157,7 @@ public final class BootstrapServer implements AutoCloseable {
         }
     }
 
-    /** The log is not set up yet, so the line goes to standard output. */
+    /** Prints an audit line to standard output, because logging is not set up yet. */
     private static void audit(HttpExchange exchange, String verb, String resource) throws IOException {
         String caller = exchange instanceof HttpsExchange tls
                 ? tls.getSSLSession().getPeerPrincipal().getName()

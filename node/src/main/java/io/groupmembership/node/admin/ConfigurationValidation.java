@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * dot and the UUID of a volume.
  */
 final class ConfigurationValidation {
-    /** More than any change needs: 7 nodes, and 7 that replace them. */
+    /** This is more than any change needs: 7 nodes, and 7 that replace them. */
     static final int MAX_PEERS = 16;
 
     private static final int UUID_CHARACTERS = 36;

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeoutException;
  * can rely on it.
  */
 final class UploadedBackup {
-    /** Written last: it says that the backup beside it is complete. */
+    /** This file is written last, and shows that the backup beside it is complete. */
     private static final String RECORD = "restore.uploaded";
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -49,7 +49,7 @@ final class UploadedBackup {
         this.record = dataDirectory.resolve(RECORD);
     }
 
-    /** The recovery epoch of the cluster that would begin from it; 0 if there is no backup. */
+    /** Returns the recovery epoch of a cluster founded from the backup; 0 if there is no backup. */
     long recoveryEpoch() throws IOException {
         return stored().map(Restored::recoveryEpoch).orElse(0L);
     }
@@ -61,9 +61,10 @@ final class UploadedBackup {
     }
 
     /**
-     * Keeps a backup; durable when this returns. Receiving the same one again changes nothing.
+     * Stores a backup; durable when this returns. Receiving the same one again changes nothing.
      *
-     * @throws io.groupmembership.node.http.problem.ProblemException 400 if no cluster can begin from it, 409 if there is another
+     * @throws io.groupmembership.node.http.problem.ProblemException 400 if no cluster can begin from it, 409 if there
+     *     is another
      */
     void receive(InputStream body, long recoveryEpoch) throws IOException {
         Path temporary = backup.resolveSibling(backup.getFileName() + ".part");
@@ -101,7 +102,7 @@ final class UploadedBackup {
         }
     }
 
-    /** The JDK's server has no time limit for reads, but an interrupt closes the connection. */
+    /** Reads with a timeout. The JDK's server has none for reads, but an interrupt closes the connection. */
     private static byte[] readChunk(InputStream body) throws IOException {
         FutureTask<byte[]> read = new FutureTask<>(() -> body.readNBytes(CHUNK_BYTES));
         Thread.startVirtualThread(read);
@@ -118,8 +119,8 @@ final class UploadedBackup {
     }
 
     /**
-     * Call this before the volume is formed. A founder starts as if gm restore had made its directory. Any other node
-     * gets its state from the cluster, and discards the backup.
+     * Prepares the data directory before the volume is formed. A founder starts as if gm restore had made its
+     * directory. Any other node gets its state from the cluster, and discards the backup.
      *
      * @throws io.groupmembership.node.http.problem.ProblemException 409 if the founder would lose its backup
      */
@@ -144,7 +145,7 @@ final class UploadedBackup {
                 new ObjectMapper().writeValueAsBytes(new RestoreFile(self.nodeId(), cluster, stored.get())));
     }
 
-    /** Call this once the volume is formed. The first start deletes the other files. */
+    /** Deletes the record of the upload once the volume is formed. The first start deletes the other files. */
     void afterForming() {
         // a record that stays does no harm: only a node that waits reads it
         boolean _ = record.toFile().delete();

@@ -26,7 +26,10 @@ final class KeptMemberRejoiner {
     private static final int REQUIRED_ANSWERS = 2;
     private static final int PAGE_SIZE = 1_000;
 
-    /** Low enough that current members are still probed in time, even if none of the kept ones answers. */
+    /**
+     * How many probes run at a time. It is low enough that current members are still probed in time, even if none of
+     * the kept ones answers.
+     */
     private static final int MAX_PROBES = 64;
 
     private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
@@ -34,11 +37,11 @@ final class KeptMemberRejoiner {
     /** How many intervals a probe may take before it counts as failed: a dropped one never reports. */
     private static final long TIMEOUT_INTERVALS = 3;
 
-    /** Access to the state, and the actions. */
+    /** What this class needs from the node. */
     interface Actions {
         <T> T read(Function<MembershipState, T> reader);
 
-        /** The result is passed to {@link #onProbeResult} with the same incarnation. */
+        /** Starts a probe. The result is passed to {@link #onProbeResult} with the same incarnation. */
         void probe(MonitoredMember member);
 
         void join(KeptMember kept);

@@ -42,14 +42,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the node table up to date, and removes members that are gone. Every node registers itself. While this node
  * leads it collects the nodes' reports: beats are added to ticks, a node without beats is declared down
- * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher}, {@link SeatVoteCounter}).
- * Kept members that answer again rejoin ({@link KeptMemberRejoiner}). All of this runs on one thread.
+ * ({@link NodeLiveness}), and members that are suspected together are removed together ({@link RemovalBatcher},
+ * {@link SeatVoteCounter}). Kept members that answer again rejoin ({@link KeptMemberRejoiner}). All of this runs on one
+ * thread.
  */
 public final class LeaderLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
     private static final long PERIOD_MILLIS = 50;
 
-    /** On a registered node that doesn't lead, so that an idle cluster needs little processor time. */
+    /**
+     * The period on a registered node that doesn't lead. It is longer, so that an idle cluster needs little processor
+     * time.
+     */
     private static final long FOLLOWER_PERIOD_MILLIS = 250;
 
     private static final int MAX_WAITING = 4_096;
@@ -120,7 +124,10 @@ public final class LeaderLoop implements AutoCloseable {
             });
         }
 
-        /** The older command lets a member in that is no longer kept, so that one leaves again. */
+        /**
+         * Logs a rejoin. At older format levels the command is a plain join, which also admits a member that is no
+         * longer kept; such a member is made to leave again.
+         */
         private void onRejoined(KeptMembers.KeptMember kept, Command command, Result result) {
             if (result instanceof Result.Joins joins
                     && joins.results().getFirst() instanceof Result.Joined joined
@@ -149,7 +156,7 @@ public final class LeaderLoop implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("leader-duty").daemon().factory());
 
-    /** Whether the votes are about to be counted: once for all reports that wait. */
+    /** Whether a count of the votes is queued. One count serves all waiting reports. */
     private boolean isCountQueued;
 
     private volatile Consumer<MonitoredMember> prober = _ -> {};
@@ -218,7 +225,7 @@ public final class LeaderLoop implements AutoCloseable {
         });
     }
 
-    /** The results of probes for members that may rejoin. */
+    /** Receives the results of probes for members that may rejoin. */
     public void onProbeResults(List<PeerMessage.ProbeResult> findings) {
         runIfLeader(current -> current.rejoiner().onProbeResult(findings, clock.getAsLong()));
     }
@@ -335,7 +342,7 @@ public final class LeaderLoop implements AutoCloseable {
         }
     }
 
-    /** Packs the removals after their causes are added, because those take room too. */
+    /** Adds the causes to the removals, and only then packs them into commands, because causes take space too. */
     private List<Command.Remove> removalsWithCauses(List<Command.Removal> targets) {
         return RemoveCommandPacker.of(targets.stream().map(explainer).toList());
     }

@@ -101,7 +101,10 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         sendInChunks(assignments, chunk -> propose(new Command.Assign(chunk), chunk.size()));
     }
 
-    /** Only if the cluster has the level: a fault of the network must not end the way back of an upgrade. */
+    /**
+     * Proposes the moves only if the cluster is already at their format level. A network fault must not raise the
+     * level, because an upgrade could then no longer be rolled back.
+     */
     @Override
     public void moveSeats(List<Command.SeatMove> moves) {
         sendInChunks(moves, chunk -> {
@@ -181,7 +184,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
 
     // ---- messages of other nodes
 
-    /** Called on any thread. */
+    /** Dispatches a message from a node. It may be called on any thread. */
     public void onMessage(PeerMessage message) {
         switch (message) {
             case PeerMessage.NodeReport report -> leaderLoop.onReport(report);
@@ -200,7 +203,7 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         }
     }
 
-    /** Records the questions for the log and the page. */
+    /** Records which members miss heartbeats, for the log and the page. */
     private void recordMissed(PeerMessage.ProbeRequests questions) {
         raft.read(state -> {
             missed.onMonitorReport(questions, state, System.nanoTime());

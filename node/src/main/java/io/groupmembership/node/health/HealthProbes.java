@@ -24,8 +24,8 @@ import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Serves the node's checks at the {@link HealthServer}. Those probes don't pass through the clients' event loops, so each
- * also gives the loops an empty task. A busy loop runs it late, and a stuck one never does.
+ * Serves the node's checks at the {@link HealthServer}. Those probes don't pass through the clients' event loops, so
+ * each also gives the loops an empty task. A busy loop runs it late, and a stuck one never does.
  */
 @Singleton
 class HealthProbes {

@@ -24,7 +24,7 @@ class LivenessCheck implements HealthCheck {
     public HealthCheckResponse call() {
         String role = replica.status().state().role();
         return HealthCheckResponse.named("raft")
-                // a restart would end the last copy of the state
+                // a restart would destroy the last copy of the state
                 .status(!role.equals("closed") || replica.lostVolume().isPresent())
                 .withData("role", role)
                 .build();

@@ -51,7 +51,7 @@ final class ClusterFileCheck {
         return value == null ? Optional.of(name + " is required") : Optional.empty();
     }
 
-    /** A port that is missing was read as 0. */
+    /** Checks a port's range. This also finds a missing port, which was read as 0. */
     private static Optional<String> port(String name, int port) {
         return port >= 1 && port <= MAX_PORT
                 ? Optional.empty()

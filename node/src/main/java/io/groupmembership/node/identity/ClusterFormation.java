@@ -22,8 +22,8 @@ public record ClusterFormation(
     }
 
     /**
-     * The id of the Raft group. It differs in each recovery epoch, so that peers of different epochs never form one
-     * group.
+     * Returns the id of the Raft group. It differs in each recovery epoch, so that peers of different epochs never form
+     * one group.
      */
     public static UUID groupId(UUID clusterId, long recoveryEpoch) {
         return recoveryEpoch == 0

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 public final class DataDirectoryLock {
     static final String FILE_NAME = VolumeIdentity.LOCK_FILE_NAME;
 
-    /** Never closed, and reachable for good: closing any descriptor of the file would release the lock. */
+    /**
+     * The locked files. They are never closed or garbage collected: closing any descriptor of the file would release
+     * the lock.
+     */
     private static final List<FileChannel> HELD = new ArrayList<>();
 
     private DataDirectoryLock() {}
@@ -48,7 +51,10 @@ public final class DataDirectoryLock {
                         + " was changed: stop that node, or give this one its own directory");
     }
 
-    /** Whether a node runs there. Changes nothing. Nodes of fcad2efe and older hold only the lock of Ratis. */
+    /**
+     * Returns whether a node runs in the directory. Changes nothing. Nodes of fcad2efe and older hold only the lock of
+     * Ratis.
+     */
     public static boolean isHeld(Path dataDirectory) throws IOException {
         List<Path> locks = new ArrayList<>(List.of(dataDirectory.resolve(FILE_NAME)));
         Path storage = dataDirectory.resolve(VolumeIdentity.STORAGE_NAME);

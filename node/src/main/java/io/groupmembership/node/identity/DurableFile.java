@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Writes that are durable when they return. */
+/** Writes and flushes files, so that they survive a power failure once a method has returned. */
 public final class DurableFile {
     /** The suffix of the temporary file, which an interrupted write leaves behind. */
     static final String TEMPORARY_SUFFIX = ".new";

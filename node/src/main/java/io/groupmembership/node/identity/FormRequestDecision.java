@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Decides on a request to form, given the volume.
+ * The decision on a request to form a node, that is, to assign its volume to a cluster.
  *
  * <p>A volume belongs to one cluster for good: the first request counts, a repeated one changes nothing, and any other
  * is refused. A request that names another peer is refused too, because the volume that the caller saw is gone.

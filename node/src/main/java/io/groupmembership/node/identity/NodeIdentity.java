@@ -34,7 +34,7 @@ public record NodeIdentity(
         ClusterFile.Node self,
         Optional<VolumeMetadata> volume,
         Optional<VolumeIdentity.Restored> restored) {
-    /** The identity without a {@link VolumeMetadata}. */
+    /** Creates the identity of a node that has a cluster file instead of {@link VolumeMetadata}. */
     public static NodeIdentity ofClusterFile(Path dataDirectory, ClusterFile cluster, ClusterFile.Node self) {
         return ofClusterFile(dataDirectory, cluster, self, Optional.empty());
     }
@@ -48,7 +48,7 @@ public record NodeIdentity(
     }
 
     /**
-     * The identity from a formed volume.
+     * Creates the identity from a formed volume.
      *
      * @param host the name or address at which others reach this node
      * @param basePort the first of its six ports
@@ -69,7 +69,10 @@ public record NodeIdentity(
         return new NodeIdentity(dataDirectory, bind, cluster, self, Optional.of(volume), Optional.empty());
     }
 
-    /** The other founders will call this node at the address that gm restore was given, so no other one will do. */
+    /**
+     * Creates the identity of a restored node. It must run at the address that gm restore was given, because the other
+     * founders will call it there.
+     */
     private static NodeIdentity ofRestoreFile(
             Path dataDirectory, VolumeMetadata volume, String bind, ClusterFile.Node self, RestoreFile restore) {
         ClusterFile.Node planned = restore.cluster().node(restore.nodeId()).orElseThrow();
@@ -87,7 +90,7 @@ public record NodeIdentity(
                 dataDirectory, bind, restore.cluster(), self, Optional.of(volume), Optional.of(restore.restored()));
     }
 
-    /** What gm restore has left in a data directory; empty once the node has started. */
+    /** Reads the file that gm restore has left in a data directory; empty once the node has started. */
     static Optional<RestoreFile> restoreFile(Path dataDirectory) {
         Path file = dataDirectory.resolve(RestoreFile.FILE_NAME);
         if (!Files.exists(file)) {
@@ -145,20 +148,20 @@ public record NodeIdentity(
         return ClusterFormation.groupId(clusterId(), recoveryEpoch());
     }
 
-    /** The forced recovery that began the current epoch, if this volume was the survivor. */
+    /** Returns the forced recovery that began the current epoch, if this volume was the survivor. */
     public Optional<RecoveryRecord> ownRecovery() {
         return volume.flatMap(VolumeMetadata::lastRecovery)
                 .filter(recovery -> recovery.recoveryEpoch() == recoveryEpoch());
     }
 
-    /** The number of forced recoveries of the cluster. */
+    /** Returns the number of forced recoveries of the cluster. */
     public long recoveryEpoch() {
         return volume.flatMap(VolumeMetadata::formed)
                 .map(ClusterFormation::recoveryEpoch)
                 .orElse(0L);
     }
 
-    /** The number of peers that the configuration must have reached once before clients are served. */
+    /** Returns the number of peers that the configuration must have reached once before clients are served. */
     public int minimumPeers() {
         return volume.flatMap(VolumeMetadata::formed)
                 .map(ClusterFormation::minimumPeers)
@@ -166,7 +169,7 @@ public record NodeIdentity(
     }
 
     /**
-     * The base URL of this node's HTTP API.
+     * Returns the base URL of this node's HTTP API.
      *
      * @param tls whether it is served over TLS
      */

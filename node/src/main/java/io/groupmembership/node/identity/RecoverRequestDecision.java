@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Decides on a request to recover, given the volume. The request names one peer, one cluster and the next epoch, which
- * proves that the caller has seen the current state. A repeated request changes nothing.
+ * The decision on a request for a forced recovery from this node's volume. The request names one peer, one cluster and
+ * the next epoch, which proves that the caller has seen the current state. A repeated request changes nothing.
  */
 public sealed interface RecoverRequestDecision {
-    /** Ends a refusal if only a backup can help. */
+    /** The end of a refusal's message if only a backup can help. */
     String RESTORE_INSTEAD = ": stop the node, then use gm backup --volume and gm restore";
 
     record Recover(long recoveryEpoch) implements RecoverRequestDecision {}

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * The cluster's secrets, reloaded while the node runs.
  *
  * <p>An appended secret is accepted as soon as it is read, and used after a grace period: by then every node has read
- * it, and accepts what the others seal. If the secret in use is removed, the last one is used at once. An unreadable
+ * it, and accepts what the others sign. If the secret in use is removed, the last one is used at once. An unreadable
  * file changes nothing.
  */
 public final class ReloadingSecrets implements Supplier<ClusterSecrets> {

@@ -42,7 +42,7 @@ public record VolumeMetadata(
     private static final Set<String> RESTORE_FILES = Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME);
 
     /**
-     * Creates the directory if it is missing, for its owner alone. Writes nothing into it.
+     * Creates the directory if it is missing, accessible only to its owner. Writes nothing into it.
      *
      * @throws InvalidSetupException if it has data that is not a node's
      */
@@ -91,7 +91,10 @@ public record VolumeMetadata(
         }
     }
 
-    /** Not a founder in the sense of {@link ClusterFormation}: the group does not begin with this peer alone. */
+    /**
+     * Creates the metadata of a restored node. It is not a founder in the sense of {@link ClusterFormation}: the group
+     * does not begin with this peer alone.
+     */
     private static VolumeMetadata of(RestoreFile restore) {
         ClusterFile cluster = restore.cluster();
         ClusterFormation formation = new ClusterFormation(
@@ -130,7 +133,7 @@ public record VolumeMetadata(
         return Optional.ofNullable(recovery);
     }
 
-    /** A recovery that was decided but has not taken effect. */
+    /** Returns a recovery that was decided but has not taken effect. */
     public Optional<RecoveryRecord> pendingRecovery() {
         return lastRecovery()
                 .filter(decided -> formed().filter(now -> now.recoveryEpoch() < decided.recoveryEpoch())

@@ -53,7 +53,7 @@ class NamespaceMetrics implements MeterBinder {
         var _ = thread.scheduleWithFixedDelay(refresh, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Reads page by page, so that entries are applied in between. */
+    /** Returns the namespaces nearest to a limit. Reads page by page, so that entries are applied in between. */
     private List<Usage> fullest() {
         List<Usage> fullest = List.of();
         for (String next = ""; next != null; ) {

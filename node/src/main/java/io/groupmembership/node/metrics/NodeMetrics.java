@@ -118,7 +118,7 @@ class NodeMetrics implements MeterBinder {
         return stall != null && stall.part().equals(part.word()) ? stall.millis() / 1_000.0 : 0;
     }
 
-    /** Nodes that were removed from the configuration stay in the table, but don't count. */
+    /** Counts the live nodes. Nodes that were removed from the configuration stay in the table, but don't count. */
     private long live(RaftStatus status) {
         Set<String> live = replica.read(MembershipState::nodes).stream()
                 .filter(NodeRecord::live)

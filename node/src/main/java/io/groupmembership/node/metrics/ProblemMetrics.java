@@ -15,7 +15,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** The worst problems of groups. Its regular scan also lets {@link GroupProblemTracker} notice when they begin and end. */
+/**
+ * Metrics of the worst problems of groups. Its regular scan also lets {@link GroupProblemTracker} notice when they
+ * begin and end.
+ */
 @Singleton
 class ProblemMetrics implements MeterBinder {
 

@@ -17,7 +17,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The shards of each group that has some. Every node reports the whole cluster: take the maximum over the nodes. */
+/**
+ * Metrics of the shards of each group that has some. Every node reports the whole cluster: take the maximum over the
+ * nodes.
+ */
 @Singleton
 class ShardMetrics implements MeterBinder {
     private static final long PERIOD_SECONDS = 5;

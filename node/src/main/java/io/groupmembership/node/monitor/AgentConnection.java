@@ -10,10 +10,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TCP connection to one member: none, being opened, or open.
+ * The TCP connection to one member's agent: none, being opened, or open.
  *
- * <p>A connection ends when the other side closes it, sends data that the member did not seal, or does not read what it
- * is sent; and at the next ping, if there was no answer within the owner's patience. The next ping then opens another
+ * <p>A connection ends when the other side closes it, sends data that the member did not sign, or does not read what it
+ * is sent; and at the next ping, if there was no answer within the owner's timeout. The next ping then opens another
  * one. Used only on the event loop.
  */
 final class AgentConnection {
@@ -49,7 +49,7 @@ final class AgentConnection {
         this.sharedDatagram = sharedDatagram;
     }
 
-    /** The result of the newest attempt since the last answer; null if there was none. */
+    /** Returns the result of the newest attempt since the last answer; null if there was none. */
     @Nullable String problem() {
         return problem;
     }

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  */
 final class AgentConnections implements Closeable {
     /**
-     * A connect may take 100 us, so 128 of them take 13 ms. This allows 15,000 a second, which is enough for all
-     * members.
+     * How many connections are opened in one pass. A connect may take 100 us, so 128 of them take 13 ms. This allows
+     * 15,000 a second, which is enough for all members.
      */
     private static final int STARTS_PER_PASS = 128;
 
@@ -38,7 +38,7 @@ final class AgentConnections implements Closeable {
         this.maxOpen = maxOpen;
     }
 
-    /** The number of connections, open or being opened. */
+    /** Returns the number of connections, open or being opened. */
     int openCount() {
         return open;
     }
@@ -63,7 +63,7 @@ final class AgentConnections implements Closeable {
         ((AgentConnection) key.attachment()).onReady(key);
     }
 
-    /** A channel for another connection; empty if there is no room, or no file descriptor. */
+    /** Opens a channel for another connection; empty if there is no room, or no file descriptor. */
     Optional<SocketChannel> tryOpenChannel() {
         if (open >= maxOpen || startsLeft == 0) {
             return Optional.empty();

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One member with a lease: its address, the path that {@link TransportSelector} chooses, and the datagrams to and from it.
- * It has a TCP connection only while it uses TCP or has not answered a ping. Used only on the event loop.
+ * A monitored member that has an agent, and therefore a lease: its address, the path that {@link TransportSelector}
+ * chooses, and the datagrams to and from it. It has a TCP connection only while it uses TCP or has not answered a ping.
+ * Used only on the event loop.
  */
 final class AgentMember extends PingedMember implements AgentConnection.Owner {
     private static final long NEW_KEY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -136,8 +137,8 @@ final class AgentMember extends PingedMember implements AgentConnection.Owner {
     }
 
     /**
-     * An unknown key makes the agent fetch it. A short lease leaves no time for that once the old key is withdrawn, so
-     * the agent gets a ping with the new key now and then.
+     * Periodically pings a member that has three seats with the current key, which makes its agent fetch that key. Its
+     * short lease would leave no time for that once the old key is withdrawn.
      */
     private void offerNewKey() {
         if (isOneOfThree() && !transport.isUnanswered() && context.nowNanos() - newKeyNanos >= 0) {
@@ -147,7 +148,8 @@ final class AgentMember extends PingedMember implements AgentConnection.Owner {
     }
 
     /**
-     * Slightly less than the four fifths of an interval from the second ping of a round to the first of the next one.
+     * Returns how long to wait for an answer over TCP: slightly less than the four fifths of an interval from the
+     * second ping of a round to the first of the next one.
      */
     static long tcpTimeoutNanos(long intervalNanos) {
         return intervalNanos * 7 / 10;

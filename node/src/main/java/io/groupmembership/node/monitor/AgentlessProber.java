@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings over TCP. An accepted connection, or an HTTP status from 200 to 399 over it, is the answer.
+ * Probes members without an agent, over TCP. An accepted connection, or an HTTP status from 200 to 399 over it, is the
+ * answer.
  *
  * <p>Members outside the allowed networks are never connected to, and each ping to them fails. This is checked at each
  * ping, because a name may resolve differently each time. Pods that the API server has confirmed are exempt.
@@ -69,7 +70,7 @@ final class AgentlessProber implements Closeable {
     private final LoopCounters counters;
     private final ProbeNetworks networks;
     private final ArrayDeque<ProbeTarget> waiting = new ArrayDeque<>();
-    /** Judged attempts, the oldest first; some may have ended. */
+    /** Attempts whose result is known, the oldest first; some may have ended. */
     private final ArrayDeque<Attempt> decided = new ArrayDeque<>();
 
     private final ByteBuffer discardBuffer = ByteBuffer.allocateDirect(READ_BYTES);
@@ -120,7 +121,7 @@ final class AgentlessProber implements Closeable {
         }
     }
 
-    /** Ends a connection that is no longer needed. */
+    /** Stops probing a target that is no longer needed. */
     void close(ProbeTarget target) {
         target.closed = true;
         Attempt attempt = target.attempt;

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 public interface FailureDetector extends AutoCloseable {
 
-    /** The asker of probes whose results stay here. No node has this id. */
+    /** The requester of probes whose results stay here. No node has this id. */
     String THIS_NODE = ".";
     /**
      * Monitors this member. A newer epoch starts over, and an older one is ignored. In the same epoch the policy and
@@ -48,19 +48,24 @@ public interface FailureDetector extends AutoCloseable {
 
     void setLiveNodes(List<NodeRecord> live);
 
-    /** A beat of this node was committed and applied, with everything before it. */
+    /**
+     * Reports that a beat (this node's own heartbeat to the leader) was committed and applied, with everything before
+     * it.
+     */
     void onBeatApplied(long nonce);
 
-    /** Another node asks whether this one reaches a member. Dropped if there are too many questions at once. */
+    /** Checks for the requester whether this node reaches a member. Dropped if there are too many requests at once. */
     void probe(MonitoredMember member, String requester);
 
-    /** Another node's answer to such a question from this node. Dropped if there are too many at once. */
+    /**
+     * Passes on the results of probes that this node requested from another one. Dropped if there are too many at once.
+     */
     void onProbeResults(String by, List<PeerMessage.ProbeResult> findings);
 
-    /** This stalled member holds work that another one could do. Dropped if there are too many at once. */
+    /** Reports that a stalled member holds work that another one could do. Dropped if there are too many at once. */
     void onReplaceable(long incarnation);
 
-    /** The detector's metrics, as of the last pass of its loop. */
+    /** Returns the detector's metrics, as of the last pass of its loop. */
     MonitorStats stats();
 
     /** Stops the event loop, and waits up to two seconds for it to end. No report begins afterwards. */

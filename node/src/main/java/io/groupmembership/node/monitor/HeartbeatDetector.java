@@ -43,10 +43,10 @@ import java.util.random.RandomGenerator;
  *   <li>reports its findings and, every tick, that the node is alive.
  * </ol>
  *
- * <p>With few members, the loop sleeps until an ack comes or somebody is due. With many, acks are read once per tick and
- * don't wake it, which saves 4,000 wake-ups a second at 20,000 members. While all timers are routine, it skips ticks.
- * Each step is bounded, so that a burst in one
- * delays the others only by milliseconds. A late ping never counts against its member.
+ * <p>With few members, the loop sleeps until an ack comes or somebody is due. With many, acks are read once per tick
+ * and don't wake it, which saves 4,000 wake-ups a second at 20,000 members. While all timers are routine, it skips
+ * ticks. Each step is bounded, so that a burst in one delays the others only by milliseconds. A late ping never counts
+ * against its member.
  */
 public final class HeartbeatDetector implements FailureDetector {
     private static final Logger LOG = System.getLogger(HeartbeatDetector.class.getName());
@@ -55,14 +55,17 @@ public final class HeartbeatDetector implements FailureDetector {
     private static final int MAX_AGENT_CONNECTIONS = 16_384;
     private static final int CHANGES_PER_PASS = 4_096;
 
-    /** The acks of one pass must fit into the buffer of the socket, for which many systems grant only 208 KiB. */
+    /**
+     * How many timers run in one pass. The acks to their pings must fit into the buffer of the socket, for which many
+     * systems grant only 208 KiB.
+     */
     private static final int TIMERS_PER_PASS = 128;
 
     private static final int DATAGRAMS_PER_PASS = 16_384;
     private static final int PROBES_PER_PASS = 1_024;
     private static final int MAX_QUEUED_PROBES = 65_536;
 
-    /** How late the loop may see what does not wake it up, such as a resolved name. */
+    /** The loop's longest sleep. It bounds the delay of events that don't wake the loop, such as a resolved name. */
     private static final long IDLE_MILLIS = 100;
 
     /**
@@ -83,7 +86,10 @@ public final class HeartbeatDetector implements FailureDetector {
     public record Settings(
             String nodeId, ClusterTiming timing, MemberKeyProvider keys, LongSupplier clock, ProbeNetworks networks) {}
 
-    /** Values that tests replace: the phases, the resolution of names, and the limits for both kinds of connections. */
+    /**
+     * Values that tests replace: the random offsets of pings, the resolution of names, and the limits for both kinds of
+     * connections.
+     */
     record Tuning(
             RandomGenerator random, HostResolver.Lookup lookup, int maxProbeConnections, int maxAgentConnections) {
         static Tuning defaults() {
@@ -94,7 +100,7 @@ public final class HeartbeatDetector implements FailureDetector {
                     Math.min(MAX_AGENT_CONNECTIONS, halfOfTheDescriptors()));
         }
 
-        /** The other half is for the log, the other nodes and the clients. */
+        /** Returns half of the limit on open files. The other half is for the log, the other nodes and the clients. */
         private static int halfOfTheDescriptors() {
             return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                     ? (int) Math.min(Integer.MAX_VALUE, system.getMaxFileDescriptorCount() / 2)
@@ -227,7 +233,7 @@ public final class HeartbeatDetector implements FailureDetector {
         return detector;
     }
 
-    /** The address for acks, with the actual port if the caller asked for any. */
+    /** Returns the address for acks, with the actual port if the caller asked for any. */
     public InetSocketAddress localAddress() {
         return localAddress;
     }
@@ -409,7 +415,10 @@ public final class HeartbeatDetector implements FailureDetector {
         }
     }
 
-    /** Returns whether there may be more. No member counts as silent until all of them are read. */
+    /**
+     * Reads the datagrams that have arrived, and returns whether there may be more. No member counts as silent until
+     * all of them are read.
+     */
     private boolean readDatagrams() throws IOException {
         receivedDatagram = false;
         for (int read = 0; read < DATAGRAMS_PER_PASS; read++) {

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of members' hosts. Names are resolved on up to {@value #THREADS} separate threads, because a lookup may
- * take seconds and the event loop must not wait. Used only on the event loop.
+ * Resolves and caches the addresses of members' hosts. Names are resolved on up to {@value #THREADS} separate threads,
+ * because a lookup may take seconds and the event loop must not wait. Used only on the event loop.
  *
  * <p>A name is resolved when its first member is monitored, and again, at most once a second, while members with that
  * name miss pings. Known addresses stay in use until others are found, so members that answer are not affected while
@@ -54,19 +54,19 @@ final class HostResolver implements Closeable {
             this.literal = literal;
         }
 
-        /** The host of an invalid address. It never gets an IP address. */
+        /** Returns a host for an invalid address. It never gets an IP address. */
         static Host unusable(String problem) {
             Host host = new Host("", true);
             host.problem = problem;
             return host;
         }
 
-        /** In the order in which they were found; empty if none was ever found. */
+        /** Returns the addresses in the order in which they were found; empty if none was ever found. */
         List<InetAddress> addresses() {
             return addresses;
         }
 
-        /** Why the last lookup failed; empty if it succeeded, or while the first one is in progress. */
+        /** Returns why the last lookup failed; empty if it succeeded, or while the first one is in progress. */
         Optional<String> problem() {
             return Optional.ofNullable(problem);
         }
@@ -170,12 +170,12 @@ final class HostResolver implements Closeable {
         }
     }
 
-    /** The number of failed lookups. */
+    /** Returns the number of failed lookups. */
     long failures() {
         return failures;
     }
 
-    /** The number of cached names. */
+    /** Returns the number of cached names. */
     int size() {
         return names.size();
     }

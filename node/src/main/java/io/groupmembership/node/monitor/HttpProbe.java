@@ -6,8 +6,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One GET over a connected, non-blocking channel. Only the status is read ("HTTP/1.1 200" is twelve bytes), so a server
- * can't make an exchange use more memory.
+ * Performs one GET over a connected, non-blocking channel. Only the status is read ("HTTP/1.1 200" is twelve bytes), so
+ * a server can't make an exchange use more memory.
  */
 final class HttpProbe {
     private static final int STATUS_BYTES = "HTTP/1.1 200".length();

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the key for datagrams to a member: the one that it last answered with, and at first the one in use. While it
- * does not answer, each key is tried in turn. So a new secret does not fence members that don't know the new key yet: a
- * ping is repeated within its round.
+ * Chooses the key for datagrams to a member: the one that it last answered with, and at first the cluster's current
+ * key. While it does not answer, each key is tried in turn. So a new secret does not fence members that don't know the
+ * new key yet: a ping is repeated within its round.
  */
 final class KeySelector {
     private List<HeartbeatKey> keys;
@@ -16,7 +16,7 @@ final class KeySelector {
     private int chosen;
     private boolean unanswered;
 
-    /** @param keys the one in use first */
+    /** @param keys the member's keys, the cluster's current one first */
     KeySelector(List<HeartbeatKey> keys) {
         this.keys = keys;
     }
@@ -28,7 +28,7 @@ final class KeySelector {
         return changed;
     }
 
-    /** Replaces the keys, the one in use first. The chosen key stays, if it still exists. */
+    /** Replaces the keys; the cluster's current one comes first. The chosen key stays, if it still exists. */
     void setKeys(List<HeartbeatKey> newKeys) {
         int before = keys.isEmpty() ? 0 : keys.get(chosen).id();
         keys = newKeys;
@@ -39,7 +39,7 @@ final class KeySelector {
         chosen = 0;
     }
 
-    /** The key for the next ping or probe, which counts as sent. */
+    /** Returns the key for the next ping or probe, which counts as sent. */
     HeartbeatKey next() {
         if (unanswered) {
             chosen = (chosen + 1) % keys.size();
@@ -48,12 +48,12 @@ final class KeySelector {
         return keys.get(chosen);
     }
 
-    /** The key for datagrams that need no answer. */
+    /** Returns the key for datagrams that need no answer. */
     HeartbeatKey chosen() {
         return keys.get(chosen);
     }
 
-    /** The key of an answer; null if it is not one of the member's. */
+    /** Returns the key with this id; null if it is not one of the member's. */
     @Nullable HeartbeatKey find(int keyId) {
         for (HeartbeatKey key : keys) {
             if (key.id() == keyId) {

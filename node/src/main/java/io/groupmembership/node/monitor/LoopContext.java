@@ -53,7 +53,7 @@ record LoopContext(
     }
 
     /**
-     * Seals and sends the datagram in {@link #out}.
+     * Signs and sends the datagram in {@link #out}.
      *
      * @return false if the socket's buffer is full. A datagram that can't be sent for another reason counts as lost
      */
@@ -84,7 +84,7 @@ record LoopContext(
         return true;
     }
 
-    /** The key that sealed a member's datagram; null if it is not from that member, which is counted. */
+    /** Returns the key that signed a member's datagram; null if it is not from that member, which is counted. */
     @Nullable HeartbeatKey authenticate(Datagram datagram, long memberHash, KeySelector selector) {
         HeartbeatKey key = selector.find(datagram.keyId());
         if (datagram.memberHash() != memberHash || key == null) {
@@ -98,7 +98,7 @@ record LoopContext(
         return key;
     }
 
-    /** Seals and sends the datagram in {@link #out}; false if there is no connection. */
+    /** Signs and sends the datagram in {@link #out}; false if there is no connection. */
     boolean sendByTcp(HeartbeatKey key, AgentConnection tcp) {
         signer.seal(out, key);
         return tcp.send(out);

@@ -63,7 +63,7 @@ final class LoopCounters {
         return TimeUnit.NANOSECONDS.toMillis(Math.max(windowLagNanos, previousLagNanos));
     }
 
-    /** The monitor's own condition, for the evidence of a removal. */
+    /** Returns the monitor's own condition, for the evidence of a removal. */
     Map<String, Long> health(int monitored) {
         return Map.of(
                 "loopLagMillis", maxLagMillis(), "membersMonitored", (long) monitored, "acksLastWindow", previousAcks);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A member's current address. Used only on the event loop. */
+/** Tracks which IP address of a member's host is pinged. Used only on the event loop. */
 final class MemberAddress {
     final ProbeAddress configured;
     private @Nullable InetSocketAddress target;
@@ -34,7 +34,7 @@ final class MemberAddress {
         return configured.host();
     }
 
-    /** The address to ping; empty if the host is not resolved. It stays the same while the host has it. */
+    /** Returns the address to ping; empty if the host is not resolved. It stays the same while the host has it. */
     Optional<InetSocketAddress> target() {
         List<InetAddress> all = host().addresses();
         if (all.isEmpty()) {
@@ -54,7 +54,7 @@ final class MemberAddress {
         return next;
     }
 
-    /** The member has answered at this address. */
+    /** Records that the member has answered at this address. */
     void onAnswer() {
         failed = 0;
         answered = true;

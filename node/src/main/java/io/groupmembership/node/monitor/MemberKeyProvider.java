@@ -10,22 +10,22 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * The keys that members' datagrams are sealed with.
+ * Derives each member's HMAC keys from the cluster's secrets.
  *
  * @param secrets returns the same object until something has changed
  */
 public record MemberKeyProvider(UUID clusterId, Supplier<ClusterSecrets> secrets) {
-    /** Keys from secrets that never change. */
+    /** Derives keys from secrets that never change. */
     public MemberKeyProvider(UUID clusterId, ClusterSecrets secrets) {
         this(clusterId, () -> secrets);
     }
 
-    /** The key that a joining member is given. */
+    /** Returns the key that a joining member is given. */
     public HeartbeatKey of(String namespace, String group, String memberId, long incarnation) {
         return secrets.get().inUse().memberKey(clusterId, namespace, group, memberId, incarnation);
     }
 
-    /** The key that a proof names; empty if this node does not have that secret. */
+    /** Returns the key that a proof names; empty if this node does not have that secret. */
     public Optional<HeartbeatKey> of(String namespace, String group, RequestProof proof) {
         return secrets.get()
                 .find(proof.keyId())
@@ -38,7 +38,7 @@ public record MemberKeyProvider(UUID clusterId, Supplier<ClusterSecrets> secrets
         return choice;
     }
 
-    /** Updates a choice's keys if the secrets have changed. */
+    /** Updates a selector's keys if the secrets have changed. */
     void renew(KeySelector choice, MonitoredMember member) {
         ClusterSecrets now = secrets.get();
         if (choice.updateSecrets(now)) {

@@ -23,11 +23,14 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * The members that this node monitors. Carries out the decisions of {@link NodeMonitor}, and collects the reports for
- * others. Used only on the event loop.
+ * Connects the pure rules in {@link NodeMonitor} to the sockets and timers: carries out their decisions, and collects
+ * the reports for other nodes. Used only on the event loop.
  */
 final class MonitorDriver implements MonitorActions {
-    /** Further notices to silent members are sent only once, because each keeps its member in memory for minutes. */
+    /**
+     * How many change notices may be retried at a time. Further notices to silent members are sent only once, because
+     * each keeps its member in memory for minutes.
+     */
     private static final int MAX_REPEATED_NOTICES = 16_384;
 
     final LastChangeIndex lastChanges = new LastChangeIndex();
@@ -66,12 +69,12 @@ final class MonitorDriver implements MonitorActions {
         this.monitor = rules.create(this);
     }
 
-    /** The number of monitored members. */
+    /** Returns the number of monitored members. */
     int size() {
         return monitor.monitors().size();
     }
 
-    /** The number of members whose newest ack came over TCP. */
+    /** Returns the number of members whose newest ack came over TCP. */
     int carriedByTcp() {
         return carriedByTcp;
     }
@@ -106,14 +109,14 @@ final class MonitorDriver implements MonitorActions {
         groups.release(member.group);
     }
 
-    /** All watches of this node's monitor were created by {@link #createMonitor}. */
+    /** Casts a monitored member, which is safe because this class has created all of them. */
     private static PingedMember pinged(MemberMonitor monitored) {
         return (PingedMember) monitored;
     }
 
     // ---- turns and acks
 
-    /** Runs a member that is due, and returns its next time. */
+    /** Handles a member whose timer has fired, and returns its next deadline. */
     long onTimer(PingedMember member, long nowNanos) {
         long lateNanos = nowNanos - member.dueNanos();
         counters.recordLag(lateNanos);
@@ -144,7 +147,9 @@ final class MonitorDriver implements MonitorActions {
         }
     }
 
-    /** Updates the member's priority after an ack, and the count of members over TCP, because its path may have changed. */
+    /**
+     * Updates the member's priority after an ack, and the count of members over TCP, because its path may have changed.
+     */
     void afterAck(AgentMember member, boolean byTcpBefore) {
         timers.updatePriority(member.timer);
         if (byTcpBefore != member.usesTcp()) {

@@ -12,32 +12,40 @@ import java.util.Map;
  * once. Lost reports are repeated.
  */
 public interface MonitorListener {
-    /** These members are gone. Never empty; repeated every second or interval until the state has changed. */
+    /**
+     * Reports members that seem to be gone. Never empty; repeated every second or interval until the state has changed.
+     */
     void onSuspected(List<Command.Removal> targets);
 
-    /** What seats know about members that have three. Never empty; repeated until the state has changed. */
+    /**
+     * Reports what this node has observed of members that have three seats. Never empty; repeated until the state has
+     * changed.
+     */
     void onSeatReports(List<PeerMessage.SeatReport> reports);
 
-    /** These members need another monitor, or this one with a new epoch. */
+    /** Requests another monitor for these members, or this one with a new epoch. */
     void reassign(List<Command.Assignment> assignments);
 
-    /** These seats need another node. */
+    /** Requests another node for these seats. */
     void moveSeats(List<Command.SeatMove> moves);
 
-    /** These members miss their heartbeats: can other nodes reach them? */
+    /** Asks the other nodes to probe members that miss their heartbeats. */
     void requestProbes(List<PeerMessage.ProbeRequest> questions);
 
-    /** These members answer, but their agents can't use the API. Repeated in each round. */
+    /** Reports members that answer, but whose agents can't use the API. Repeated in each round. */
     default void onDisconnected(Map<PeerMessage.ProbeRequest, Availability> members) {}
 
-    /** By incarnation, the results of this node's own probes, and of others that have found a member disconnected. */
+    /**
+     * Reports, by incarnation, the results of this node's own probes, and of others that have found a member
+     * disconnected.
+     */
     default void onAvailability(Map<Long, Availability> answers) {}
 
-    /** This node's answers to another node's questions. */
+    /** Sends the results of probes to the node that requested them. */
     void sendProbeResults(String requester, List<PeerMessage.ProbeResult> findings);
 
     /**
-     * The loop is alive; called every tick.
+     * Reports once per tick that the loop is alive.
      *
      * @param nonce once the beat with this number is committed and applied, this node has a lease that started at the
      *     time of this call

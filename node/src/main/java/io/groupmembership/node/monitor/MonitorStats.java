@@ -12,7 +12,7 @@ package io.groupmembership.node.monitor;
  * @param reports reports of silent members
  * @param malformed invalid datagrams, over UDP or TCP
  * @param strayAcks acks from members that are not monitored, of another epoch, or out of order
- * @param forged datagrams that were not sealed by the member that they name
+ * @param forged datagrams that were not signed by the member that they name
  * @param confirmations confirmed acks
  * @param probesSent pings sent on behalf of other nodes
  * @param lateTicks due pings that don't count against their member, because the monitor was late

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Probes members for this node, or for those that monitor them, at most {@value #MAX_PROBES} at a time. Further questions get no
- * answer, so the other node repeats them. The first probe goes over UDP; if there is no answer, it is repeated over
- * both UDP and TCP. Used only on the event loop.
+ * Probes members outside their regular heartbeats, at the request of this node or of their monitor, at most
+ * {@value #MAX_PROBES} at a time. Further requests get no answer, so the other node retries them. The first probe goes
+ * over UDP; if there is no answer, it is repeated over both UDP and TCP. Used only on the event loop.
  */
 final class OnDemandProber {
     private static final int MAX_PROBES = 100_000;
 
-    /** A probe for this node does not replace one for the monitor, which waits for its result. */
+    /** Identifies a probe. One for this node does not replace one for the monitor, which waits for its result. */
     private record Key(long incarnation, boolean isOwn) {
         Key(MonitoredMember member, String requester) {
             this(member.incarnation(), requester.equals(FailureDetector.THIS_NODE));

@@ -22,13 +22,13 @@ import java.util.Set;
  */
 final class PendingChanges {
     /**
-     * The changes since the last call.
+     * The changes since the last {@link #take}.
      *
      * @param replacesAll whether to drop every incarnation that is not in {@code updates}
      * @param updates by incarnation; empty for members to drop
-     * @param fingerprints by incarnation; they count before the wishes, whose own fingerprints are never older
+     * @param fingerprints by incarnation; they are applied before the updates, whose own fingerprints are never older
      * @param policies the new policies of groups
-     * @param nonces the nonces of this node's own applied beats, which count after all of the wishes
+     * @param nonces the nonces of this node's own applied beats, which are applied after all of the updates
      * @param liveNodes all live nodes
      */
     record Changes(
@@ -111,7 +111,7 @@ final class PendingChanges {
         }
     }
 
-    /** A beat of this node was applied. The oldest ones are dropped if the loop does not take them. */
+    /** Records that a beat of this node was applied. The oldest ones are dropped if the loop does not take them. */
     synchronized void onBeatApplied(long nonce) {
         if (!closed) {
             nonces.add(nonce);

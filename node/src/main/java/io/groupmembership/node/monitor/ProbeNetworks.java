@@ -10,10 +10,10 @@ import java.util.List;
  * another one.
  */
 public final class ProbeNetworks {
-    /** Any address. */
+    /** Permits any address. */
     public static final ProbeNetworks ANY = ProbeNetworks.of(List.of("0.0.0.0/0", "::/0"));
 
-    /** This machine. */
+    /** Permits only this machine. */
     public static final ProbeNetworks LOOPBACK = ProbeNetworks.of(List.of("127.0.0.0/8", "::1/128"));
 
     private final List<IpNetwork> networks;

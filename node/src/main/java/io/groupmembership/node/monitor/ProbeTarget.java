@@ -4,7 +4,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.protocol.HeartbeatMode;
 import org.jspecify.annotations.Nullable;
 
-/** The connections to one member without an agent, one at a time; {@link AgentlessProber} opens them. */
+/** A member without an agent as {@link AgentlessProber} sees it: where to connect, and the one attempt in flight. */
 final class ProbeTarget {
     /** Receives the results of attempts. */
     interface Owner {

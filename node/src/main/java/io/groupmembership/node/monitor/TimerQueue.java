@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * of such a wheel would grow to hold them.
  *
  * <p>Timers that are due run in the order of their {@link Priority}. A silent member costs several times as much as one
- * that answers, so without that order the loss of many members would make the loop too late to renew the leases of the rest.
+ * that answers, so without that order the loss of many members would make the loop too late to renew the leases of the
+ * rest.
  */
 final class TimerQueue {
     enum Priority {
@@ -29,19 +30,25 @@ final class TimerQueue {
         SILENT
     }
 
-    /** One of this many turns goes to the timer that is most overdue, so that no priority waits forever. */
+    /** Once in this many times, the most overdue timer runs first, so that no priority waits forever. */
     private static final int OLDEST_EVERY = 16;
 
-    /** Pings of one tick are sent together, so members wake the loop at most 120 times a second. */
+    /**
+     * The length of a tick, about 8 ms. Pings of one tick are sent together, so members wake the loop at most 120 times
+     * a second.
+     */
     static final long TICK_NANOS = 1L << 23;
 
-    /** Most ticks have a timer if there are more. */
+    /** Up to this many timers, the loop sleeps until the next one. With more, most ticks have a timer anyway. */
     private static final int FEW = 64;
 
     /** A wake-up costs as much as several heartbeats, so routine timers are collected for this many ticks: 34 ms. */
     static final int ROUTINE_TICKS = 4;
 
-    /** The acks of more routine timers might not fit into the socket's buffer while the loop sleeps. */
+    /**
+     * With more routine timers than this, the loop skips no ticks: their acks might not fit into the socket's buffer
+     * while the loop sleeps.
+     */
     private static final int MAX_ROUTINE = 8_192;
 
     private static final Comparator<Timer> BY_DEADLINE =
@@ -66,7 +73,7 @@ final class TimerQueue {
         return routine == size && routine <= MAX_ROUTINE;
     }
 
-    /** When the next timer is due, in nanoseconds of the clock; {@link Timer#NEVER} if there is none. */
+    /** Returns when the next deadliner is due, in nanoseconds of the clock; {@link Timer#NEVER} if there is none. */
     long nextNanos() {
         Timer next = next(Long.MIN_VALUE);
         return next == null ? Timer.NEVER : next.deadlineNanos;
@@ -91,7 +98,7 @@ final class TimerQueue {
         return queues.computeIfAbsent(timer.queuedAs, _ -> new TreeSet<>(BY_DEADLINE));
     }
 
-    /** Sets the next time, replacing any previous one. */
+    /** Sets the next deadline, replacing any previous one. */
     void set(Timer timer, long deadlineNanos) {
         cancel(timer);
         timer.deadlineNanos = deadlineNanos;
@@ -149,9 +156,9 @@ final class TimerQueue {
         }
     }
 
-    /** An object with a timer in the event loop. */
+    /** A task that the event loop runs at a deadline. */
     abstract static class Timer {
-        /** No next time. */
+        /** The deadline of a timer that is not set. */
         static final long NEVER = Long.MAX_VALUE;
 
         /** Only {@link TimerQueue} changes these fields, because it sorts by them. */
@@ -161,7 +168,7 @@ final class TimerQueue {
         private boolean countsAsRoutine;
         private Priority queuedAs = Priority.NORMAL;
 
-        /** Whether its next turn, and any answer until then, can wait for {@value #ROUTINE_TICKS} ticks. */
+        /** Whether its next run, and any answer until then, can wait for {@value #ROUTINE_TICKS} ticks. */
         boolean isRoutine() {
             return false;
         }
@@ -170,7 +177,7 @@ final class TimerQueue {
             return Priority.NORMAL;
         }
 
-        /** Handles the timer, and returns its next time, in nanoseconds of the clock, or {@link #NEVER}. */
+        /** Handles the timer, and returns its next deadline, in nanoseconds of the clock, or {@link #NEVER}. */
         abstract long fire(long nowNanos);
     }
 }

@@ -4,7 +4,7 @@ import io.groupmembership.protocol.heartbeat.DatagramPath;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses the path for a member's next ping.
+ * Chooses the path, UDP or TCP, for a member's next ping.
  *
  * <p>A ping uses the path of the last ack, UDP at first. If the last ping was not acked, the next one uses both paths.
  * So TCP is used only if there was no answer over UDP, and if one path fails, the other is tried in the same round.
@@ -37,7 +37,7 @@ final class TransportSelector {
     private boolean unanswered;
     private long udpTriedNanos;
 
-    /** The path of the newest ack; UDP before the first. */
+    /** Returns the path of the newest ack; UDP before the first. */
     DatagramPath lastAckPath() {
         return lastAckPath;
     }

@@ -11,7 +11,7 @@ import java.nio.channels.Selector;
 
 /** The single socket for pings and acks, over IPv4 and IPv6. It never blocks. */
 final class UdpSocket implements Closeable {
-    /** The system may grant much less. */
+    /** The requested size of the socket's buffers. The system may grant much less. */
     private static final int BUFFER_BYTES = 4 * 1024 * 1024;
 
     private final DatagramChannel channel;

@@ -20,7 +20,7 @@ final class ViewNumbers {
 
     private final Map<GroupKey, ViewNumber> groups = new HashMap<>();
 
-    /** Adds a member. */
+    /** Counts one more member of a group, and returns the group's shared view number. */
     ViewNumber acquire(MonitoredMember member) {
         ViewNumber group = groups.computeIfAbsent(member.group(), ViewNumber::new);
         group.view = Math.max(group.view, member.view());

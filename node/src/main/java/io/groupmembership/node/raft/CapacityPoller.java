@@ -16,8 +16,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Tells the budget how much each node can hold. Nodes of fcad2efe and older don't say, and so don't count. The answers
- * also show which nodes are back after a restart.
+ * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. Nodes of
+ * fcad2efe and older report no capacity, so they are left out. The answers also show which nodes are back after a
+ * restart.
  */
 final class CapacityPoller implements Runnable {
     static final Duration PERIOD = Duration.ofSeconds(2);
@@ -57,7 +58,7 @@ final class CapacityPoller implements Runnable {
         budget.measureLimits();
     }
 
-    /** Completes with 1 if the peer has told its capacity, and otherwise with 0. */
+    /** Completes with 1 if the peer has reported its capacity, and otherwise with 0. */
     private CompletableFuture<Integer> poll(RaftPeer peer) {
         return positions.request(peer, PERIOD).handle((position, failure) -> {
             if (failure != null) {
@@ -73,8 +74,9 @@ final class CapacityPoller implements Runnable {
     }
 
     /**
-     * A follower does not use its connection to another follower, so that may still lead to the old address. If it became
-     * the leader, it would need seconds to find that out. A leader's appenders look after their own connections.
+     * Replaces a follower's connection to a peer that has come back. Followers don't use their connections to each
+     * other, so one may still lead to the old address. If this node became the leader, it would need seconds to find
+     * that out. A leader's appenders look after their own connections.
      */
     private void reconnect(RaftPeerId peer) {
         if (division.getInfo().isFollower()

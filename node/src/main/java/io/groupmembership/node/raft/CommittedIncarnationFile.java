@@ -33,7 +33,7 @@ final class CommittedIncarnationFile {
         }
     }
 
-    /** The highest incarnation that was saved. */
+    /** Returns the highest incarnation that was saved. */
     synchronized long highest() {
         return written;
     }

@@ -12,9 +12,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/** The nodes that {@link ReadIndexRounds} asks, from this node's division. */
+/** Gives {@link ReadIndexRounds} access to the peers of this node's Ratis division. */
 record DivisionReadPeers(RaftServer.Division division, LogPositionClient positions) implements ReadIndexRounds.Peers {
-    /** A read that waits longer is quicker through the log. */
+    /** How long a read waits for a peer's position. After that, going through the log is faster. */
     private static final Duration READ_TIMEOUT = Duration.ofMillis(200);
 
     private static final Duration ELECTION_QUERY_TIMEOUT = Duration.ofSeconds(1);
@@ -39,7 +39,7 @@ record DivisionReadPeers(RaftServer.Division division, LogPositionClient positio
         return requestPosition(peerId, READ_TIMEOUT);
     }
 
-    /** Whether a majority of the voters, with this node, know no leader. */
+    /** Asks whether a majority of the voters, including this node, know no leader. */
     CompletableFuture<Boolean> areElecting() {
         LogPosition own = position();
         CompletableFuture<Boolean> result = new CompletableFuture<>();

@@ -22,7 +22,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** Describes this node's Raft division in the terms of the API. */
+/** Converts the state of this node's division, Ratis's name for one server's part of a Raft group, to API types. */
 public final class DivisionStatus {
     private static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(1);
 
@@ -38,7 +38,7 @@ public final class DivisionStatus {
         this.identity = identity;
     }
 
-    /** The state before there is a division. */
+    /** Returns the status of a node whose Raft server has not started yet. */
     RaftStatus starting() {
         RaftState state = RaftState.withoutServer(
                 identity.cluster().clusterId(),
@@ -92,7 +92,7 @@ public final class DivisionStatus {
         return new RaftStatus(state, leader, roleOf(division, caughtUp).ready());
     }
 
-    /** Costs much less than the whole status. */
+    /** Returns only the role, which is much cheaper than the whole status. */
     static RaftRole roleOf(RaftServer.Division division, boolean caughtUp) {
         DivisionInfo info = division.getInfo();
         boolean alive = info.isAlive();
@@ -136,7 +136,7 @@ public final class DivisionStatus {
                         .toList();
     }
 
-    /** The position of this node's log, for a node that serves a read. */
+    /** Returns the position of this node's log, for a node that serves a read. */
     static LogPosition position(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         RaftConfiguration configuration = division.getRaftConf();
@@ -170,7 +170,7 @@ public final class DivisionStatus {
      */
     public record Follower(Duration silence, long missingEntries) {}
 
-    /** By nodeId; empty if the division does not lead, or its followers are changing. */
+    /** Returns the followers by nodeId; empty if the division does not lead, or its followers are changing. */
     static Map<String, Follower> knownFollowers(RaftServer.Division division) {
         List<RaftProtos.ServerRpcProto> followers =
                 followers(roleInfo(division)).toList();
@@ -192,7 +192,10 @@ public final class DivisionStatus {
         return known;
     }
 
-    /** Without followers while a leader steps down: Ratis raises its term first, and throws until the role follows. */
+    /**
+     * Returns Ratis's description of the role, or an empty one while a leader steps down: Ratis raises its term first,
+     * and throws until the role follows.
+     */
     static RaftProtos.RoleInfoProto roleInfo(RaftServer.Division division) {
         try {
             return division.getInfo().getRoleInfoProto();

@@ -31,12 +31,15 @@ final class FormationGate {
         return open;
     }
 
-    /** Empty once the gate is open. */
+    /** Returns how many peers the cluster is waiting for; empty once the gate is open. */
     Optional<Integer> awaitedPeers() {
         return open ? Optional.empty() : Optional.of(minimumPeers);
     }
 
-    /** Records the size of a configuration that is committed or in progress, without the peers that it replaces. */
+    /**
+     * Opens the gate if a configuration, committed or in progress, has enough peers. The count leaves out the peers
+     * that it replaces.
+     */
     void openIfReached(int peers) {
         openIfReached(peers, minimumPeers);
     }

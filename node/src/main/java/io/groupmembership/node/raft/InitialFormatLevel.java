@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises a new cluster to the highest {@link FormatLevel} that all its founders know and allow, so that no feature
- * needs all nodes later.
+ * Raises a new cluster to the highest {@link FormatLevel} that all its founders know and allow, so that using a feature
+ * later does not require every node to be up.
  *
- * <p>A cluster is new if no node has ever registered in it, and it was neither restored nor recovered. A founder that
- * finds it so keeps trying until the cluster is formed and all nodes have answered. A file carries this across
- * restarts. It names the level that this node allowed at first, so that a later upgrade raises nothing.
+ * <p>A cluster is new if no node has ever registered in it, and it was neither restored nor recovered. A founder of a
+ * new cluster keeps trying until the cluster is formed and all nodes have answered. A marker file lets it continue
+ * after a restart. The file holds the level that this node allowed at first, so that a later upgrade raises nothing.
  */
 final class InitialFormatLevel {
     private static final Logger LOG = LoggerFactory.getLogger(InitialFormatLevel.class);
@@ -47,7 +47,7 @@ final class InitialFormatLevel {
     }
 
     /**
-     * Call this once the node has caught up, and before it registers.
+     * Starts raising the level if the cluster is new. Call this once the node has caught up, and before it registers.
      *
      * @return completes after the first attempt, whatever its outcome
      */
@@ -88,7 +88,9 @@ final class InitialFormatLevel {
         var _ = scheduler.schedule(next, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Completes with false if a node has not said yet what it allows. */
+    /**
+     * Raises the level to the highest common one. Completes with false if a node has not reported yet what it allows.
+     */
     private CompletableFuture<Boolean> raise(int maxLevel) {
         Collection<CompletableFuture<Optional<FormatSupport>>> answers =
                 replica.queryFormatSupport(FormatGate.QUERY_TIMEOUT).values();

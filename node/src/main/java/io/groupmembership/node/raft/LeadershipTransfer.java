@@ -27,7 +27,9 @@ public final class LeadershipTransfer {
 
     private LeadershipTransfer() {}
 
-    /** Asks this node's server, the leader, to hand over to a peer, or without one only to step down. */
+    /**
+     * Asks this node's server, the leader, to transfer leadership to the target, or only to step down if that is null.
+     */
     public static CompletableFuture<RaftClientReply> transferTo(
             @Nullable RaftPeerId target, RaftServer server, RaftServer.Division division, Duration timeout)
             throws IOException {
@@ -49,7 +51,7 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** Hands over to the peer that was heard from last, if there is one; gives up after the limit. */
+    /** Transfers leadership to the follower that replied last, if there is one. Gives up after the timeout. */
     static void transferToAnyFollower(RaftServer server, RaftServer.Division division, Duration timeout) {
         Optional<RaftPeerId> target = DivisionStatus.followers(DivisionStatus.roleInfo(division))
                 .filter(follower -> follower.getLastRpcElapsedTimeMs() < timeout.toMillis())

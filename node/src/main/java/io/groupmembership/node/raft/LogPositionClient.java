@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks other nodes for the positions of their logs, on the port and with the TLS of Ratis's own protocol.
- * {@link PeerMessageSender} would need more threads, and an older node that does not know the question would close its
+ * {@link PeerMessageSender} would need more threads, and an older node that does not know the request would close its
  * connection. Here it answers that the method does not exist.
  *
- * <p>Questions to a node share one stream, and are answered in order. A question fails once the oldest unanswered one
- * has waited for its limit, so further questions to a silent node fail at once. The connection stays for {@value
- * #SILENCE_TIMEOUT_MILLIS} ms, because setting it up may take longer than a question can wait. After it has ended, questions
- * fail for {@value #RECONNECT_DELAY_MILLIS} ms: otherwise each read would connect to a node that is down or too old to answer.
+ * <p>Requests to a node share one stream, and are answered in order. A request fails once the oldest unanswered one has
+ * waited for its timeout, so further requests to a silent node fail at once. A silent connection is kept for
+ * {@value #SILENCE_TIMEOUT_MILLIS} ms, because setting it up may take longer than a request can wait. After it has
+ * ended, requests fail for {@value #RECONNECT_DELAY_MILLIS} ms: otherwise each read would connect to a node that is
+ * down or too old to answer.
  */
 public final class LogPositionClient implements AutoCloseable {
     private static final long SWEEP_MILLIS = 50;
@@ -63,7 +64,7 @@ public final class LogPositionClient implements AutoCloseable {
         sweeper.start();
     }
 
-    /** Fails if the node does not answer in time. */
+    /** Requests a node's position. Fails if the node does not answer in time. */
     CompletableFuture<LogPosition> request(RaftPeer peer, Duration timeout) {
         PeerStream stream = streams.get(peer.getAddress());
         if (stream == null || stream.isReplaceable()) {
@@ -75,8 +76,8 @@ public final class LogPositionClient implements AutoCloseable {
     }
 
     /**
-     * Fails late questions. There is one timer for all of them, because a timer for each would cost more than the
-     * question. It rests if there are none.
+     * Fails overdue requests until this client is closed. There is one timer for all of them, because a timer for each
+     * would cost more than the request. It sleeps if there are none.
      */
     private void failOverdue() {
         try {
@@ -102,7 +103,7 @@ public final class LogPositionClient implements AutoCloseable {
         streams.values().forEach(stream -> stream.end(Status.CANCELLED));
     }
 
-    /** The questions to one node, and their stream. */
+    /** The requests to one node, and their stream. */
     private final class PeerStream implements StreamObserver<byte[]> {
         private final ManagedChannel channel;
         private final StreamObserver<byte[]> requests;
@@ -142,7 +143,10 @@ public final class LogPositionClient implements AutoCloseable {
             return answer;
         }
 
-        /** Takes no lock, because the caller may hold this object's. */
+        /**
+         * Returns whether the stream ended long enough ago to open a new one. Takes no lock, because the caller may
+         * hold this object's.
+         */
         private boolean isReplaceable() {
             return endedBy != null
                     && System.nanoTime() - endedNanos > TimeUnit.MILLISECONDS.toNanos(RECONNECT_DELAY_MILLIS);
@@ -157,7 +161,7 @@ public final class LogPositionClient implements AutoCloseable {
             return first == null ? 0 : nowNanos - first.sinceNanos();
         }
 
-        /** Late questions keep their place in the queue, because their answers may still come. */
+        /** Fails the overdue requests. They keep their place in the queue, because their answers may still come. */
         private void failOverdue(long nowNanos) {
             long silenceNanos;
             List<PendingRequest> late;

@@ -61,7 +61,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects Ratis with the replicated state: entries in, results out, snapshots to disk and back.
+ * Adapts the replicated state to Ratis: applies log entries, returns their results, and saves and loads snapshots.
  *
  * <p>The leader decodes a batch before it appends it, because an entry that can't be applied would stop every node that
  * reads it, at each start. Later failures go to {@link Callbacks}, which ends the process: Ratis would keep it running
@@ -82,7 +82,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final CommitUrgency urgency = new CommitUrgency(System.nanoTime());
     private volatile @Nullable StorageFlusher flusher;
 
-    /** The node's reactions to Ratis' notifications. */
+    /** What the state machine reports to its node, and what it needs from it. */
     interface Callbacks {
         /** The Raft server can't continue. */
         void onFatalError(String what, @Nullable Throwable cause);
@@ -102,7 +102,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         /** A message from another node has arrived; must return at once. */
         void onPeerMessage(PeerMessage message);
 
-        /** A configuration was committed, other than an intermediate one. */
+        /** A configuration was committed, other than the joint one in the middle of a change. */
         void onConfigurationCommitted(int peers);
     }
 
@@ -170,7 +170,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                         IOException.class);
     }
 
-    /** Another node's snapshot was received, and is about to replace the log. */
+    /** Ratis calls this when another node's snapshot was received, and is about to replace the log. */
     @Override
     public void pause() {
         flushOrHalt("the received part of a snapshot", StorageFlusher::flushReceivedChunks);
@@ -179,7 +179,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /** Another node's snapshot was installed. */
+    /** Ratis calls this after another node's snapshot was installed. */
     @Override
     public void reinitialize() throws IOException {
         load(storage.loadLatestSnapshot());
@@ -242,7 +242,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
     // ---- messages of other nodes
 
-    /** {@link PeerMessageSender} sends messages as stale reads. */
+    /** Receives another node's message, which {@link PeerMessageSender} sends as a stale read. */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
         try {
@@ -318,7 +318,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         flushOrHalt("a snapshot", StorageFlusher::flushSnapshot);
     }
 
-    /** Called before the first entry of a term is appended. */
+    /** Saves the new term. Ratis calls this before the first entry of a term is appended. */
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId groupMemberId, RaftPeerId newLeaderId) {
         flushOrHalt(
@@ -329,7 +329,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         callbacks.onLeaderChanged(newLeaderId);
     }
 
-    /** At this point Ratis has saved the configuration, or has only logged that it could not. */
+    /** Flushes the configuration. At this point Ratis has saved it, or has only logged that it could not. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         flushOrHalt("the configuration", files -> {

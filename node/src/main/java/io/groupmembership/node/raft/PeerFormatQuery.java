@@ -12,9 +12,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Asks the nodes of the configuration which format levels they accept. Answers are not kept: a restart changes them. */
+/**
+ * Asks the nodes of the configuration which format levels they accept. Answers are not cached: a restart changes them.
+ */
 record PeerFormatQuery(RaftServer.Division division, LogPositionClient positions) {
-    /** See {@code Replica#formatSupport}. */
+    /** Implements {@code Replica#queryFormatSupport}. */
     Map<String, CompletableFuture<Optional<FormatSupport>>> queryAll(Duration timeout) {
         Map<String, CompletableFuture<Optional<FormatSupport>>> answers = new TreeMap<>();
         for (RaftPeer peer : division.getRaftConf().getAllPeers()) {
@@ -32,7 +34,7 @@ record PeerFormatQuery(RaftServer.Division division, LogPositionClient positions
                 .thenApply(LogPosition::formats)
                 .thenApply(Optional::of)
                 .exceptionally(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                        // the first release does not know the question
+                        // the first release does not implement this call
                         ? Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_1))
                         : Optional.empty());
     }

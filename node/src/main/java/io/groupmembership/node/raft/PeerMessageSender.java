@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages between nodes outside the log, over Ratis's own connections. A message is sent as a stale read, which any
- * server passes to its state machine, whether it leads or not. Messages arrive at most once, in no particular order. If
- * {@value #MAX_IN_FLIGHT} are on their way to a node, further ones are dropped.
+ * Sends messages to other nodes outside the log, over Ratis's own connections. A message is sent as a stale read, which
+ * any server passes to its state machine, whether it leads or not. Messages arrive at most once, in no particular
+ * order. If {@value #MAX_IN_FLIGHT} are in flight to a node, further ones are dropped.
  */
 final class PeerMessageSender {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMessageSender.class);

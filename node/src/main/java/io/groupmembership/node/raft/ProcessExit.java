@@ -32,14 +32,14 @@ public interface ProcessExit {
     };
 
     /**
-     * Does not return in a node.
+     * Ends the process. Only the implementations in tests return.
      *
      * @param code one of the exit codes above
      * @param message what happened, and what to do
      */
     void exit(int code, String message);
 
-    /** Returns at once, and ends the process with {@link #EXIT_BROKEN} if it is still there after the delay. */
+    /** Returns at once, and ends the process with {@link #EXIT_BROKEN} if it is still running after the delay. */
     default void exitAfter(Duration delay, String message) {
         Executor later =
                 CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, ProcessExit::runOnNewThread);
@@ -52,7 +52,7 @@ public interface ProcessExit {
         System.out.flush();
     }
 
-    /** The threads of a pool may be stuck. */
+    /** Uses a new thread, because those of a pool may be stuck. */
     private static void runOnNewThread(Runnable task) {
         Thread.ofPlatform().name("process-end").daemon().start(task);
     }

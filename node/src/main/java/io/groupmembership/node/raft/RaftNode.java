@@ -67,9 +67,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's Raft server: started once, and stopped once.
+ * Runs this node's Raft server, and offers it to the rest of the node as a {@link Replica}. It is started once, and
+ * stopped once.
  *
- * <p>This class is long because start, stop and recovery belong to one server's lifecycle, and exclude each other.
+ * <p>Start, stop and forced recovery are together in this class because they exclude each other.
  *
  * <p>The group has the cluster's id. Until the log has a configuration, its peers are those in the cluster file.
  */
@@ -79,15 +80,15 @@ public final class RaftNode implements Replica {
     private static final long RETRY_MILLIS = 100;
 
     /**
-     * How many times to look for a leader, every {@link #RETRY_MILLIS} ms. This takes several election timeouts, so
-     * that an election is not mistaken for a lost majority.
+     * How many times a forced recovery polls for a leader, every {@link #RETRY_MILLIS} ms. This takes several election
+     * timeouts, so that an election is not mistaken for a lost majority.
      */
     private static final int LEADER_POLLS = 30;
 
-    /** How long the answer to a recovery has to reach its caller. */
+    /** How long the process lives on after a forced recovery, so that the response reaches the caller. */
     private static final Duration EXIT_DELAY = Duration.ofMillis(300);
 
-    /** A recovery writes a snapshot. Even a full node on a slow disk must be able to finish it. */
+    /** How long a forced recovery may take. It writes a snapshot, which even a full node on a slow disk must finish. */
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
 
     private final NodeIdentity identity;
@@ -139,7 +140,7 @@ public final class RaftNode implements Replica {
         this(identity, settings, tls, processExit, MembershipState::longestHeldLeaseMillis);
     }
 
-    /** @param longestLease in milliseconds; a survivor waits until it has expired */
+    /** @param longestLease returns how many milliseconds the survivor of a forced recovery waits for old leases */
     RaftNode(
             NodeIdentity identity,
             NodeSettings settings,
@@ -196,8 +197,9 @@ public final class RaftNode implements Replica {
     }
 
     /**
-     * Prevents a deadlock. If a port is taken, Ratis calls System.exit, which waits for Quarkus to stop, while Quarkus
-     * waits for Ratis to start. Ratis also calls it for every uncaught exception; those still end the process.
+     * Keeps Ratis from ending the process, which could deadlock. If a port is taken, Ratis calls System.exit, which
+     * waits for Quarkus to stop, while Quarkus waits for Ratis to start. Ratis also calls it for every uncaught
+     * exception; those still end the process.
      */
     private void disableRatisExit() {
         ExitUtils.disableSystemExit();
@@ -281,7 +283,10 @@ public final class RaftNode implements Replica {
         division().ifPresent(volumeSupervisor::saveWatermark);
     }
 
-    /** Acknowledges nothing more. The only node of a cluster stays up, so that its state can be backed up. */
+    /**
+     * Ends the process because files of the volume are gone. The only node of a cluster just stops its Raft server, so
+     * that its state can still be backed up.
+     */
     private void stopWithoutFiles(String missing) {
         ServerParts parts = running;
         if (parts == null || parts.division.getRaftConf().getAllPeers().size() > 1) {
@@ -339,7 +344,10 @@ public final class RaftNode implements Replica {
                 .thenAccept(_ -> epochReached = true);
     }
 
-    /** The survivor is the only node, so only its own hold counts. */
+    /**
+     * Builds the command that records a recovery. The survivor is the only node, so only its own gm.max-format-level
+     * matters.
+     */
     private Command recoverCommand(RecoveryRecord own) {
         if (formats.allows(FormatLevel.LEVEL_3)
                 || holder.read(MembershipState::level).includes(FormatLevel.LEVEL_3)) {
@@ -403,7 +411,7 @@ public final class RaftNode implements Replica {
         }
     }
 
-    /** The root cause. It says what an operator has to fix, for example a full disk. */
+    /** Returns the root cause, which says what an operator has to fix, for example a full disk. */
     private static Throwable rootCause(Throwable failure) {
         Throwable cause = failure.getCause();
         return cause == null ? failure : rootCause(cause);
@@ -454,7 +462,10 @@ public final class RaftNode implements Replica {
         return new FormatGate(this, checked -> submit(checked, parts)).submit(request);
     }
 
-    /** A refusal for lack of room counts only after a barrier: this node may not have applied a deletion yet. */
+    /**
+     * Submits a request. If the cluster seems full, retries once after a barrier, because this node may not have
+     * applied a deletion yet.
+     */
     private static CompletableFuture<Result> submit(CommandRequest request, ServerParts parts) {
         return parts.commit
                 .submit(request)
@@ -548,7 +559,7 @@ public final class RaftNode implements Replica {
 
     @Override
     public boolean isReachable() {
-        // otherwise all nodes could be waiting after they have started together
+        // a leader always counts as reachable: otherwise nodes that start together could all wait for each other
         return reachability.isReachable() || role().isLeader();
     }
 
@@ -563,7 +574,7 @@ public final class RaftNode implements Replica {
         return volumeSupervisor.loss().map(RaftState.Stall::reason);
     }
 
-    /** Serves clients if the configuration has so many peers. */
+    /** Starts serving clients if the configuration has this many peers, even if the node was formed for more. */
     public void acceptClusterSize(int peers) {
         division()
                 .ifPresent(division -> formation.openIfReached(
@@ -575,7 +586,7 @@ public final class RaftNode implements Replica {
         settlingNodes = nodeIds;
     }
 
-    /** The part of {@link #status} that is needed many times a second. */
+    /** Returns the part of {@link #status} that is needed many times a second. */
     public RaftRole role() {
         ServerParts parts = running;
         return parts == null ? RaftRole.NONE : DivisionStatus.roleOf(parts.division, caughtUp);
@@ -586,29 +597,29 @@ public final class RaftNode implements Replica {
         return formation.isOpen() && epochReached;
     }
 
-    /** Records that one of the node's loops has turned, and when it should do so again. */
+    /** Records that one of the node's loops has run, and how soon it should run again. */
     public void recordLoopIteration(Subsystem loop, Duration period) {
         watchdog.recordLoopIteration(loop, period);
     }
 
-    /** This node as a peer, whether or not it is in the configuration. */
+    /** Returns this node as a peer, whether or not it is in the configuration. */
     public RaftState.Peer self() {
         return RaftPeers.peer(RaftPeers.peer(identity.self()));
     }
 
-    /** What this node, as the leader, knows about each follower, by nodeId; empty if it does not lead. */
+    /** Returns what this node, as the leader, knows about each follower, by nodeId; empty if it does not lead. */
     public Map<String, DivisionStatus.Follower> knownFollowers() {
         return division().map(DivisionStatus::knownFollowers).orElse(Map.of());
     }
 
-    /** The commit index as far as this node knows; -1 before the server has started. */
+    /** Returns the commit index as far as this node knows; -1 before the server has started. */
     public long commitIndex() {
         return division()
                 .map(division -> division.getRaftLog().getLastCommittedIndex())
                 .orElse(-1L);
     }
 
-    /** The nodeIds of the configuration. */
+    /** Returns the nodeIds of the configuration. */
     public Set<String> configuredNodes() {
         return division()
                 .map(division -> division.getRaftConf().getAllPeers().stream()
@@ -673,7 +684,7 @@ public final class RaftNode implements Replica {
         return Optional.ofNullable(running).map(ServerParts::division);
     }
 
-    /** The figures of group commit; empty before the start. */
+    /** Returns the statistics of group commit; empty before the start. */
     public Optional<CommitStats> commitStats() {
         return Optional.ofNullable(running).map(parts -> parts.commit.stats());
     }

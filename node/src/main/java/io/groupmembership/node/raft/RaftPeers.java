@@ -7,7 +7,7 @@ import io.groupmembership.protocol.cluster.PeerId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Converts between our names and those of Ratis. A peer's id is its node's id, a dot, and a UUID. */
+/** Converts between our descriptions of a peer and Ratis's. A peer's id is its node's id, a dot, and a UUID. */
 public final class RaftPeers {
     private RaftPeers() {}
 

@@ -1,7 +1,7 @@
 package io.groupmembership.node.raft;
 
 /**
- * A node's part in the Raft group.
+ * A node's current role in the Raft group.
  *
  * @param ready whether this node knows a leader, and has caught up once since its start
  */

@@ -27,7 +27,9 @@ final class RaftSettings {
     /** The largest log entry: a batch of joins from the largest request body, with its stamp. */
     static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("8MB");
 
-    /** Leaders of fcad2efe and older send parts of snapshots that are a few bytes above 16 MiB. */
+    /**
+     * The largest gRPC message. Leaders of fcad2efe and older send snapshot chunks that are a few bytes above 16 MiB.
+     */
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("17MB");
 
     private static final long LOG_BYTES = 64L * 1024 * 1024;
@@ -107,16 +109,18 @@ final class RaftSettings {
     }
 
     /**
-     * How much the log grows until this node takes a snapshot. A node applies no entries while it copies its state,
-     * so its lease is not renewed meanwhile. If all nodes took one at the same entry, the members of all nodes
-     * could be fenced together. Nodes whose names end in consecutive numbers are a twentieth apart.
+     * Returns how much the log may grow before this node takes a snapshot, which differs from node to node. A node
+     * applies no entries while it copies its state, so its lease is not renewed meanwhile. If all nodes took one at the
+     * same entry, the members of all nodes could be fenced together. Nodes whose names end in consecutive numbers get
+     * thresholds that are 5% apart.
      */
     static long staggeredThreshold(long atLeast, String nodeId) {
         return atLeast + atLeast * Math.floorMod(nodeId.hashCode(), 7) / 20;
     }
 
     /**
-     * A snapshot is taken after about this much log, even if it has few entries, and at most as much stays after it.
+     * Returns the log size that triggers a snapshot even if there are few entries. At most as much log is kept after
+     * it.
      *
      * @param volume the node's data directory
      */
@@ -127,10 +131,10 @@ final class RaftSettings {
     /** Purges the log after snapshots, which is off by default. */
     private static void configureSnapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        // so Ratis asks after each round of entries, and SnapshotTaker decides
+        // so Ratis asks after each round of entries, and Snapshotter decides
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // with its header, a part of the default size is larger than older nodes accept. On a slow link, a large part
+        // with its header, a chunk of the default size is larger than older nodes accept. On a slow link, a large chunk
         // also looks like silence
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("512KB"));
         // otherwise, while one peer is down, all others keep every log entry
@@ -140,7 +144,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 1_000);
     }
 
-    /** For the client that sends batches to the leader. */
+    /** Returns the properties of the client that sends batches to the leader. */
     static RaftProperties client(Duration requestTimeout) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);

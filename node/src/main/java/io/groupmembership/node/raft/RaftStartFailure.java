@@ -14,7 +14,7 @@ final class RaftStartFailure {
 
     private RaftStartFailure() {}
 
-    /** The port that the node can't listen on; empty if that is not the reason. */
+    /** Returns a message about the port that the node can't listen on; empty if that is not the reason. */
     static Optional<String> portInUse(Throwable failure, ClusterFile.Node self) {
         Map<String, Integer> ports = Map.of(
                 "peerPort", self.peerPort(), "clientPort", self.clientPort(), "raftAdminPort", self.raftAdminPort());

@@ -19,7 +19,7 @@ final class RaftTls {
 
     private RaftTls() {}
 
-    /** The parameters for servers and clients. */
+    /** Returns the parameters for servers and clients. */
     static Parameters parameters(Optional<ReloadingTls> reloading) {
         Parameters parameters = new Parameters();
         reloading.ifPresent(tls -> {

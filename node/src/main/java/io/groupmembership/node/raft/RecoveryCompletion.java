@@ -28,7 +28,7 @@ public final class RecoveryCompletion {
     /**
      * Completes a pending recovery, if there is one.
      *
-     * @param identity from a volume
+     * @param identity an identity that comes from a volume, not from a cluster file
      * @return the resulting volume
      * @throws InvalidSetupException if the volume can't be changed
      */

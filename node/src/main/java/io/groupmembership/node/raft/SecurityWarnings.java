@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What leaves a node more open than its owner may think. These don't stop the node, because it ran with them before.
- * Each text ends with a colon and what to do.
+ * Finds settings and file modes that leave a node less protected than its owner may think. They are only warnings,
+ * because earlier releases ran with them. Each text ends with a colon and what to do.
  */
 final class SecurityWarnings {
     /** The values of gm.access with which each of these settings has an effect. */

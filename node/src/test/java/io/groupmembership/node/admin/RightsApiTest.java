@@ -55,9 +55,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Rights depend on what a request does. The test takes the routes from the routers of both ports and from the
- * resources, and the query parameters from what the guard and the handlers ask for. It tries each request as each kind of
- * caller: without a query, with each of its own parameters, and with all parameters of the API at once.
- * What a caller may do is stated here, not taken from {@link Operations}.
+ * resources, and the query parameters from what the guard and the handlers ask for. It tries each request as each kind
+ * of caller: without a query, with each of its own parameters, and with all parameters of the API at once. What a
+ * caller may do is stated here, not taken from {@link Operations}.
  */
 @QuarkusTest
 @TestProfile(KubernetesNode.class)

@@ -36,7 +36,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The detector of node-1 on a free port, and what it said. Its beats are agreed on at once, unless a test withholds that. */
+/**
+ * Runs the detector of node-1 on a free port, and records its reports. Its beats are committed at once, unless a test
+ * withholds them.
+ */
 final class DetectorFixture implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofMillis(200);
     static final int MISSES = 3;
@@ -46,7 +49,7 @@ final class DetectorFixture implements AutoCloseable {
             UUID.fromString("c0ffee00-0000-4000-8000-000000000000"),
             ClusterSecrets.parse("5 " + Base64.getEncoder().encodeToString(new byte[32])));
 
-    /** What the detector said to a node that had asked. */
+    /** A probe result that the detector sent to a requester. */
     record Answer(String requester, PeerMessage.ProbeResult finding) {}
 
     private final Listener listener = new Listener();
@@ -143,7 +146,7 @@ final class DetectorFixture implements AutoCloseable {
 
     // ---- the node's own lease
 
-    /** From now on no beat is agreed on: the lease of the node runs out. */
+    /** Stops committing beats, so that the lease of the node runs out. */
     void withholdTicks() {
         listener.agreeing = false;
     }

@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * A real detector and a real process, over a real socket, in a time that stands still until the test has it go on: so the
- * usual five seconds and three misses are exact, and cost milliseconds.
+ * Runs a real detector and a scripted agent over a real socket, on a clock that only the test advances. So the default
+ * five seconds and three misses are exact, and take milliseconds.
  */
 final class ManualClockFixture implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(5);
     static final Duration LEASE = INTERVAL.multipliedBy(DetectorFixture.MISSES);
 
-    /** A beat of the node is in each. */
+    /** The clock advances in steps of this size, each with one beat of the node. */
     static final Duration STEP = Duration.ofMillis(500);
 
     private static final int MAX_STEPS = 400;
@@ -42,7 +42,7 @@ final class ManualClockFixture implements AutoCloseable {
         return DetectorFixture.member("payments", incarnation, HeartbeatMode.UDP, process.address(), INTERVAL);
     }
 
-    /** Has it watched over, and waits until that has begun. */
+    /** Starts monitoring the member, and waits until that has begun. */
     void monitor(MonitoredMember member) {
         detector.monitor(member);
         settle();
@@ -52,14 +52,14 @@ final class ManualClockFixture implements AutoCloseable {
         return nowNanos.get();
     }
 
-    /** Time goes on by this much. */
+    /** Advances the clock step by step. */
     void advance(Duration time) {
         for (long left = time.dividedBy(STEP); left > 0; left--) {
             jump(STEP);
         }
     }
 
-    /** Time goes on until this is so; returns by how much. */
+    /** Advances the clock until the condition holds; returns by how much. */
     Duration advanceUntil(BooleanSupplier condition) {
         long began = nowNanos.get();
         for (int steps = 0; !condition.getAsBoolean(); steps++) {
@@ -69,7 +69,7 @@ final class ManualClockFixture implements AutoCloseable {
         return Duration.ofNanos(nowNanos.get() - began);
     }
 
-    /** Time goes on at once, as it does for a process that is stopped. */
+    /** Advances the clock in one jump, as a paused process sees it. */
     void jump(Duration time) {
         int beats = fixture.beats();
         nowNanos.addAndGet(time.toNanos());

@@ -38,7 +38,9 @@ class PendingChangesTest {
                         false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), DetectorFixture.live("node-1")));
     }
 
-    /** A beat that got into what was taken before it would begin the node's lease ahead of the wishes before the beat. */
+    /**
+     * A beat that got into what was taken before it would begin the node's lease ahead of the wishes before the beat.
+     */
     @Test
     void laterChangesDoNotAffectThoseAlreadyTaken() {
         Changes none = pending.take();

@@ -24,15 +24,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that is every member of its address, and answers pings and probes as it is told: by UDP and, if a test wants
- * that, by TCP at the same port.
+ * A fake agent that stands for all members at its address, and answers pings and probes as it is told: by UDP and, if a
+ * test wants that, by TCP at the same port.
  */
 final class ScriptedAgent implements AutoCloseable {
     /** The member's clock has nothing to do with the monitor's. */
     private static final long AHEAD_NANOS = 1L << 50;
 
     /**
-     * A datagram whose seal was authentic.
+     * A datagram whose HMAC was authentic.
      *
      * @param atNanos when it arrived, by the clock of the test
      */
@@ -110,7 +110,7 @@ final class ScriptedAgent implements AutoCloseable {
         return DetectorFixture.KEYS.of("default", "payments", "m" + incarnation, incarnation);
     }
 
-    /** Its bytes as they are now: the buffer beneath is used again. */
+    /** Copies the bytes, because the datagram's buffer is reused. */
     static ByteBuffer copy(Datagram datagram) {
         return ByteBuffer.allocate(Datagram.BYTES).put(datagram.toSend()).flip();
     }
@@ -153,7 +153,7 @@ final class ScriptedAgent implements AutoCloseable {
         return connections.get();
     }
 
-    /** Those of them that are there now. */
+    /** Returns how many connections are open now. */
     int openConnections() {
         return connections.get() - ended.get();
     }

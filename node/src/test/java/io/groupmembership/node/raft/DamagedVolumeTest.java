@@ -43,7 +43,9 @@ class DamagedVolumeTest {
 
     private static TestCluster cluster;
 
-    /** The directory of a node that died: snapshots, two closed segments, one of them behind the snapshots, one open. */
+    /**
+     * The directory of a node that died: snapshots, two closed segments, one of them behind the snapshots, one open.
+     */
     private static Path died;
 
     /** The same, an hour before, as far as the notes of the node go. */

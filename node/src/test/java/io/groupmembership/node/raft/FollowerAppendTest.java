@@ -81,7 +81,9 @@ class FollowerAppendTest {
         }
     }
 
-    /** Ratis forgets a configuration behind an entry that comes again, and learns it again only if it comes again too. */
+    /**
+     * Ratis forgets a configuration behind an entry that comes again, and learns it again only if it comes again too.
+     */
     @Test
     void anEntryThatComesTwiceLeavesTheConfigurationBehindItInForce() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3, Duration.ofSeconds(10))) {

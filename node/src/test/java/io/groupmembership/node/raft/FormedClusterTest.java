@@ -45,7 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster as an operator forms it: a founder on an empty volume, and others that are admitted one after the other. */
+/**
+ * A cluster as an operator forms it: a founder on an empty volume, and others that are admitted one after the other.
+ */
 @Tag("slow")
 class FormedClusterTest {
     private static final Duration LEASE = Duration.ofSeconds(1);

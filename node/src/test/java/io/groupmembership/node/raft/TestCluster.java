@@ -109,7 +109,9 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /** Leaves the volumes of a cluster that is at the first format level, like one that an older release has founded. */
+    /**
+     * Leaves the volumes of a cluster that is at the first format level, like one that an older release has founded.
+     */
     public TestCluster foundAtFirstLevel() {
         nodeIds().forEach(nodeId -> start(nodeId, OptionalInt.of(1)));
         register();

@@ -35,7 +35,7 @@ record VolumeCopy(Path data) {
         }
     }
 
-    /** The index up to which the node has noted its log. */
+    /** Returns the index in the node's watermark. */
     long watermarkIndex() throws IOException {
         ByteBuffer notes = ByteBuffer.wrap(Files.readAllBytes(file("raft.reached")));
         return Math.max(
@@ -91,7 +91,7 @@ record VolumeCopy(Path data) {
         truncate(file, contentLength(file) / 2);
     }
 
-    /** What a disk shows that had given out the space and not yet written into it. */
+    /** Simulates space that the disk had allocated but not yet written. */
     static void zeroFrom(Path file, long offset) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             byte[] zeros = new byte[(int) (bytes.length() - offset)];

@@ -3,16 +3,22 @@ package io.groupmembership.node.raft.budget;
 import io.groupmembership.membership.StateSize;
 import java.nio.file.Path;
 
-/** How much of a node's heap and volume the state may take. {@code docs/internals/bounds.md} has the rest. */
+/**
+ * Calculates how much of a node's heap and volume the state may take. {@code docs/internals/bounds.md} explains what
+ * the rest is for.
+ */
 public final class NodeCapacity {
     private static final long RESERVE_BYTES = 384L << 20;
 
-    /** Two snapshots stay while a third is written and a backup is sent. Histories and the log need two more shares. */
+    /**
+     * The state may take one of this many shares of the volume. Two snapshots are kept while a third is written and a
+     * backup is sent. Histories and the log need two more shares.
+     */
     private static final int SHARES_OF_A_VOLUME = 6;
 
     private NodeCapacity() {}
 
-    /** Reads the volume's size each time, because a volume can grow. */
+    /** Returns this node's capacity. Reads the volume's size each time, because a volume can grow. */
     public static StateSize ofThisNode(Path volume) {
         return of(Runtime.getRuntime().maxMemory(), volumeBytes(volume));
     }
@@ -22,13 +28,13 @@ public final class NodeCapacity {
         return new StateSize(heapBytes - reserve, volumeBytes / SHARES_OF_A_VOLUME);
     }
 
-    /** A file system that reports no size counts as large enough. */
+    /** Returns the size of the volume. A file system that reports no size counts as large enough. */
     public static long volumeBytes(Path volume) {
         long bytes = volume.toFile().getTotalSpace();
         return bytes > 0 ? bytes : Long.MAX_VALUE;
     }
 
-    /** The bytes of requests that may wait for a log entry. */
+    /** Returns how many bytes of requests may wait for a log entry. */
     public static long queueBytes() {
         return Math.min(Runtime.getRuntime().maxMemory() / 16, 64L << 20);
     }

@@ -31,16 +31,20 @@ import java.util.function.ToLongFunction;
  *       resources, and the budget holds at every format level.
  *   <li>A request that adds nothing always passes.
  *   <li>The last tenth is kept for joins, so that a member that restarts does not lose its place to a key.
- *   <li>If the state is above the budget when this node starts, or when a node is removed, members may still replace those that leave.
- *   <li>Each node counts its own entries until it has applied them, but not those that others are sending. The state can
- *       exceed the budget by these, which {@link NodeCapacity} leaves room for.
+ *   <li>If the state is above the budget when this node starts, or when a node is removed, members may still replace
+ *       those that leave.
+ *   <li>Each node counts its own entries until it has applied them, but not those that others are sending. The state
+ *       can exceed the budget by these, which {@link NodeCapacity} leaves room for.
  * </ol>
  */
 public final class StateBudget implements GroupCommit.Admission {
-    /** Measuring visits every group, so it is too slow for each log entry. */
+    /**
+     * How long a measurement of the state is reused. Measuring visits every group, so it is too slow for each log
+     * entry.
+     */
     private static final long MEASUREMENT_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** A node that lags by more knows too little of the state to add to it. */
+    /** If more than this is still unapplied, the node refuses growth: its copy of the state is too old to judge by. */
     private static final long MAX_UNAPPLIED_BYTES = 32L << 20;
 
     private final String nodeId;
@@ -77,7 +81,7 @@ public final class StateBudget implements GroupCommit.Admission {
         capacities.keySet().removeIf(known -> !known.equals(nodeId) && !nodeIds.contains(known));
     }
 
-    /** A node counts with its last report, also while it is down. */
+    /** Records a node's capacity. Its last report stays valid while it is down. */
     public void setCapacity(String reporter, StateSize capacity) {
         capacities.put(reporter, capacity);
     }
@@ -86,7 +90,10 @@ public final class StateBudget implements GroupCommit.Admission {
         return capacities.getOrDefault(nodeId, StateSize.ZERO);
     }
 
-    /** Call this when this node has the present state. */
+    /**
+     * Records the current size of the state, which joins may refill even above the budget. Call it only when this node
+     * has caught up.
+     */
     public void recordBaseline() {
         baseline = size();
     }
@@ -96,8 +103,8 @@ public final class StateBudget implements GroupCommit.Admission {
     }
 
     /**
-     * Why a new node has no room for the state. One that is about as large as the others always has: a cluster above its
-     * budget must still be able to replace a node.
+     * Returns why a new node can't hold the state. One that is about as large as the others is always accepted: a
+     * cluster above its budget must still be able to replace a node.
      */
     public Optional<String> refusalOf(String newNodeId, StateSize capacity) {
         return shortage(newNodeId, capacity, StateSize::memoryBytes, "heap")
@@ -115,7 +122,7 @@ public final class StateBudget implements GroupCommit.Admission {
                         + resource);
     }
 
-    /** How full each limit was at the last {@link #measureLimits}. Never waits for the state. */
+    /** Returns how full each limit was at the last {@link #measureLimits}. Never waits for the state. */
     public List<Limit> limits() {
         return limits;
     }

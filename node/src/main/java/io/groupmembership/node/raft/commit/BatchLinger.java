@@ -1,11 +1,11 @@
 package io.groupmembership.node.raft.commit;
 
 /**
- * How long the next batch waits for the callers that the last one has answered. Busy callers come back at once. Without
- * the wait they would just miss the next batch: half of them would always wait for the other half, and the log would
- * have twice as many entries. One or two callers never wait.
+ * How long the next batch waits for more requests from the callers of the previous one. Busy callers send their next
+ * request as soon as they have an answer. Without the wait they would just miss the next batch: half of them would
+ * always wait for the other half, and the log would have twice as many entries. One or two callers never wait.
  *
- * <p>A caller can't come back before its answer is written, and reading its next request takes about as long again. On
+ * <p>A caller can't send again before its answer is written, and reading its next request takes about as long again. On
  * a node with time to spare that is next to nothing. On a busy one it makes batches larger, which saves processor time.
  *
  * @param expected the number of queued requests that ends the wait
@@ -20,7 +20,10 @@ record BatchLinger(int expected, long committedNanos, long graceNanos, long writ
     private static final long MAX_GRACE_NANOS = 10_000_000;
     private static final long MAX_LINGER_NANOS = 50_000_000;
 
-    /** The wait while the answers are being written. The grace is half of the time that the last batch took. */
+    /**
+     * Returns the linger to use while the answers are being written. The grace is half of the time that the last batch
+     * took.
+     */
     static BatchLinger after(int answered, int queued, long sentNanos, long nowNanos) {
         int callers = Math.min(answered + queued, GroupCommit.MAX_REQUESTS);
         return callers < MIN_CALLERS
@@ -29,12 +32,12 @@ record BatchLinger(int expected, long committedNanos, long graceNanos, long writ
                         callers, nowNanos, Math.min((nowNanos - sentNanos) / 2, MAX_GRACE_NANOS), MAX_LINGER_NANOS);
     }
 
-    /** The wait once all answers are written. */
+    /** Returns the linger to use once all answers are written. */
     BatchLinger afterWriting(long nowNanos) {
         return new BatchLinger(expected, committedNanos, graceNanos, nowNanos - committedNanos);
     }
 
-    /** Zero if the batch is due. */
+    /** Returns how much longer to wait; zero if the batch is due. */
     long remainingNanos(int queued, long nowNanos) {
         long waitNanos = Math.min(graceNanos + 2 * writingNanos, MAX_LINGER_NANOS);
         return queued >= expected ? 0 : Math.max(0, committedNanos + waitNanos - nowNanos);

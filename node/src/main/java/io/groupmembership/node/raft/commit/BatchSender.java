@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a batch to the leader, and repeats it until there is an answer or nobody waits for one any more. If this node
+ * Sends a batch to the leader, and retries until there is an answer or nobody waits for one any more. If this node
  * leads, the batch goes directly to the local server, otherwise over one asynchronous client. A batch may therefore
  * reach the log more than once; the replicated state recognizes it.
  */
@@ -38,7 +38,10 @@ public final class BatchSender implements AutoCloseable {
     private static final long RETRY_MILLIS = 20;
     private static final long ATTEMPT_TIMEOUT_MILLIS = 2_000;
 
-    /** A leader that loses its majority steps down long before, which ends the wait. */
+    /**
+     * The timeout of {@link #appendInTerm}. A leader that loses its majority steps down much sooner, which ends the
+     * wait.
+     */
     private static final long IN_TERM_TIMEOUT_MILLIS = 60_000;
 
     private final RaftServer.Division division;
@@ -49,7 +52,7 @@ public final class BatchSender implements AutoCloseable {
     private final ScheduledExecutorService scheduler;
     private final Map<Long, Attempt> inFlight = new ConcurrentHashMap<>();
 
-    /** @param results the encoded results of the batch, and the index of its log entry */
+    /** The leader's reply: the encoded results of the batch, and the index of its log entry */
     public record Reply(ByteString results, long logIndex) {}
 
     /** The node that was asked no longer leads. */
@@ -152,8 +155,8 @@ public final class BatchSender implements AutoCloseable {
     }
 
     /**
-     * Stops waiting for other nodes: a paused or disconnected one may not answer for a long time. Returns at once,
-     * because it runs on a thread of Ratis.
+     * Abandons the attempts that went to earlier leaders: a paused or disconnected one may not answer for a long time.
+     * Returns at once, because it runs on a thread of Ratis.
      */
     public void onLeaderChanged(RaftPeerId leader) {
         try {
@@ -196,7 +199,7 @@ public final class BatchSender implements AutoCloseable {
         }
     }
 
-    /** The cause of a future's failure, without the wrapper that dependent futures add. */
+    /** Returns the cause of a future's failure, without the wrapper that dependent futures add. */
     public static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

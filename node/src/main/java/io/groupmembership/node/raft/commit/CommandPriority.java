@@ -10,8 +10,9 @@ import java.util.Set;
 
 /**
  * Decides which of the waiting commands go into the log first: those that end a lease, or move a monitor, the lead or
- * shards. Such a command takes along the earlier ones about its group, and those take along the earlier writes of their
- * keys. So no group and no key sees another order. Nothing overtakes a command about whole namespaces.
+ * shards. Earlier commands about the same group move ahead with such a command, and so do earlier writes of the keys
+ * that those touch. So the order within a group or a key never changes. Nothing overtakes a command about whole
+ * namespaces.
  */
 final class CommandPriority {
     /** @param subjects groups and keys; empty for commands that check an epoch, and are safe in any order */

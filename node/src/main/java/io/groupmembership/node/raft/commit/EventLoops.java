@@ -5,13 +5,16 @@ import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Lets requests that keep an event loop busy share a log entry or a round of questions. */
+/**
+ * Defers a task to the end of a Netty event loop's queue, so that requests that arrive together can share a log entry
+ * or a read-index round.
+ */
 final class EventLoops {
     private static final Executor NONE = Runnable::run;
 
     private EventLoops() {}
 
-    /** The event loop of this thread. For other threads, an executor that runs tasks at once. */
+    /** Returns the event loop of this thread or, if it has none, an executor that runs tasks at once. */
     static Executor current() {
         EventExecutor loop = ThreadExecutorMap.currentExecutor();
         return loop == null ? NONE : loop;

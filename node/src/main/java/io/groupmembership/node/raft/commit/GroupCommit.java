@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * Collects the requests of many clients in one log entry, with a result for each. The same entry is the barrier for all
  * reads that wait when it is sent (Ongaro's dissertation, sections 6.4 and 10.2.2).
  *
- * <p>An idle node sends a request at once. While a batch is in progress the next one fills up, so batches grow with the
+ * <p>An idle node sends a request at once. While a batch is in flight the next one fills up, so batches grow with the
  * load: a log entry costs each node dozens of thread switches, whatever its size. It then waits briefly for the callers
  * that were just answered ({@link BatchLinger}).
  *
- * <p>Requests beyond the {@link Limits} are refused at once. One batch is in progress, of at most {@value #MAX_REQUESTS}
- * requests or {@value #MAX_BYTES} bytes. Every caller gets an answer within the request timeout; requests that are still
- * queued then are never sent.
+ * <p>Requests beyond the {@link Limits} are refused at once. One batch is in flight, of at most {@value #MAX_REQUESTS}
+ * requests or {@value #MAX_BYTES} bytes. Every caller gets an answer within the request timeout; requests that are
+ * still queued then are never sent.
  *
- * <p>This class is long because the queue, the readers and the batch in progress change together, under one lock.
+ * <p>This class is long because the queue, the readers and the batch in flight change together, under one lock.
  */
 public final class GroupCommit implements AutoCloseable {
     public static final int MAX_REQUESTS = 1024;
@@ -69,7 +69,7 @@ public final class GroupCommit implements AutoCloseable {
     private long answeredNanos;
     private boolean closed;
 
-    /** Sends batches. */
+    /** Sends a batch to the leader, and retries as long as a caller waits for it. */
     public interface Sender {
         CompletableFuture<BatchSender.Reply> send(ByteString batch, BooleanSupplier wanted);
     }
@@ -84,10 +84,10 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * What may wait for a batch. Requests that can't enlarge the state have twice the room, so that no flood of writes
+     * The limits of the queue. Requests that can't enlarge the state may use twice as much, so that no flood of writes
      * or joins keeps out a leave or a handover.
      *
-     * @param requests also the limit for reads
+     * @param requests how many writes may wait; as many reads may wait too
      */
     public record Limits(int requests, long bytes, long timeoutNanos) {}
 
@@ -164,7 +164,7 @@ public final class GroupCommit implements AutoCloseable {
         return reader.done;
     }
 
-    /** Wakes the thread, unless the answer to a batch or the end of the gathering will wake it. */
+    /** Wakes the thread, unless the answer to a batch or the end of the linger will wake it. */
     private void wakeWhenIdle() {
         if (inFlight == null && (queue.size() == 1 || lingerNanos() == 0)) {
             changed.signal();
@@ -224,7 +224,10 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /** Runs without the lock, because the admission may wait for the state. Empty if nothing is left to send. */
+    /**
+     * Fails the requests that the admission refuses, and returns the rest. Runs without the lock, because the admission
+     * may wait for the state. Empty if nothing is left to send.
+     */
     private Optional<InFlightBatch> applyAdmission(InFlightBatch taken, CompletableFuture<Void> settled) {
         List<Optional<RuntimeException>> refusals = admission.admit(
                 taken.requests.stream().map(PendingWrite::request).toList(), settled);
@@ -250,7 +253,10 @@ public final class GroupCommit implements AutoCloseable {
         return inFlight == null && !(queue.isEmpty() && readers.isEmpty()) && lingerNanos() == 0;
     }
 
-    /** Reads don't wait: they use the log only if the quicker way has failed. */
+    /**
+     * Returns how much longer the next batch waits. Reads never linger: they use the log only after a read-index round
+     * has failed.
+     */
     private long lingerNanos() {
         return readers.isEmpty() ? linger.remainingNanos(queue.size(), System.nanoTime()) : 0;
     }
@@ -267,7 +273,10 @@ public final class GroupCommit implements AutoCloseable {
         return new InFlightBatch(taken, waitingReaders, deadline, !queue.isEmpty());
     }
 
-    /** Takes as many as fit into a batch, by their {@link CommandPriority}. The batch is in the order of arrival. */
+    /**
+     * Takes as many requests as fit into a batch, by their {@link CommandPriority}. The batch is in the order of
+     * arrival.
+     */
     private List<PendingWrite> takeRequests() {
         List<PendingWrite> all = List.copyOf(queue);
         queue.clear();
@@ -350,7 +359,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /** Each answer is a task on the event loop of its request. */
+    /** Runs a task once all answers of a batch are written. Each is written on the event loop of its request. */
     private static void whenWritten(InFlightBatch content, Runnable then) {
         List<Executor> loops =
                 content.requests.stream().map(PendingWrite::loop).distinct().toList();
@@ -379,7 +388,10 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /** Fails with an IllegalArgumentException if nodes could not read the batch. The API's limits prevent that. */
+    /**
+     * Encodes a batch. Fails with an IllegalArgumentException if nodes could not read it, which the API's limits
+     * prevent.
+     */
     private static CompletableFuture<ByteString> encode(Batch batch) {
         try {
             return CompletableFuture.completedFuture(UnsafeByteOperations.unsafeWrap(EntryCodec.encode(batch)));

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes reads linearizable without a log entry, which every node would have to write and flush. A node asks the others
- * for the positions of their logs, and {@link ReadQuorum} decides which entries it has to apply first.
+ * Implements Raft's read index: makes reads linearizable without a log entry, which every node would have to write and
+ * flush. A node asks the others for the positions of their logs, and {@link ReadQuorum} decides which entries it has to
+ * apply first.
  *
  * <p>One round serves all reads that are waiting when it begins, and {@value #MAX_IN_FLIGHT} rounds run at a time. If a
  * round fails (no leader, an older node, a change of the nodes), its reads wait for a log entry instead, and so do all
@@ -41,10 +42,10 @@ public final class ReadIndexRounds {
 
         Optional<String> leader();
 
-        /** The position of this node's log. */
+        /** Returns the position of this node's log. */
         LogPosition position();
 
-        /** The position of another node's log; fails after a timeout if it does not answer. */
+        /** Requests the position of another node's log; fails after a timeout if it does not answer. */
         CompletableFuture<LogPosition> requestPosition(String peer);
     }
 
@@ -182,7 +183,7 @@ public final class ReadIndexRounds {
             }
         }
 
-        /** The nodes to ask: only the leader, if it and this node are a majority. */
+        /** Returns the nodes to ask: only the leader, if it and this node are a majority. */
         private List<String> peersToQuery(LogPosition own) {
             Optional<String> leader = peers.leader().filter(id -> !id.equals(peers.self()));
             if (own.voters().size() <= 3 && leader.isPresent()) {

@@ -1,4 +1,4 @@
-/** Lets many writes share a log entry, and many reads a round of questions. */
+/** Lets many writes share a log entry, and many reads a read-index round. */
 @NullMarked
 package io.groupmembership.node.raft.commit;
 

@@ -11,8 +11,7 @@ import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 
 /**
- * Converts a failure of Ratis. The result says whether a change of the Raft group was refused, or may still take
- * effect.
+ * Converts a Ratis exception to one that says whether a change of the Raft group was refused, or may still take effect.
  */
 final class AdministrationFailure {
     private AdministrationFailure() {}

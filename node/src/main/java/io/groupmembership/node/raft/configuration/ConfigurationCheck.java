@@ -31,8 +31,8 @@ final class ConfigurationCheck {
      * @param changing whether an earlier change is still in progress
      * @param expected the peerIds that the caller believes to be the configuration, if it sent them
      * @param wanted the new configuration
-     * @param healthyPeers the peerIds of {@code current} that the leader hears from and that have nearly caught up, including
-     *     its own
+     * @param healthyPeers the peerIds of {@code current} that the leader hears from and that have nearly caught up,
+     *     including its own
      * @param leader the peerId of the leader
      * @return a sentence for the caller; empty if the change is safe
      */

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans the way from one Raft configuration to another, one peer at a time, so that each majority before a step shares
- * a node with each majority after it. Larger steps would need joint consensus, which Ratis 3.3.0 drops if the leader
- * changes halfway: the new leader continues with the new configuration alone, while others may still elect by the old
- * one.
+ * Plans the steps from one Raft configuration to another, one peer at a time, so that each majority before a step
+ * shares a node with each majority after it. Larger steps would need joint consensus, which Ratis 3.3.0 drops if the
+ * leader changes halfway: the new leader continues with the new configuration alone, while others may still elect by
+ * the old one.
  *
  * <ol>
  *   <li>Peers that are down leave. So do peers whose address a new peer has, because their volume is lost.
@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
  *   <li>The other peers leave, the leader last, because its process ends then.
  * </ol>
  *
- * If a majority takes part before the first step and after the last, it does so after each step.
+ * If a majority is healthy before the first step and after the last, one is healthy after each step.
  */
 final class ConfigurationSteps {
     private ConfigurationSteps() {}
 
     /**
-     * The configuration after the next step.
+     * Returns the configuration after the next step.
      *
      * @param healthyPeers the peerIds that the leader hears from and that have nearly caught up
      * @param leader the peerId of the leader

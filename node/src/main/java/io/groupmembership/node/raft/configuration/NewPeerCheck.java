@@ -15,19 +15,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks on the leader that new peers can take part. Once admitted, a peer that can't apply the log or hold the state would count towards
- * the majority, and exit.
+ * Checks on the leader that new peers can take part. Once admitted, a peer that can't apply the log or hold the state
+ * would count towards the majority, and exit.
  */
 record NewPeerCheck(RaftNode raft) {
     /** How long a new peer has to start: it may have been formed just now. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
-    /** What a new peer says about itself. */
+    /** What a new peer reports about itself. */
     private record NewPeer(String nodeId, FormatSupport formats) {}
 
     /**
-     * Blocks until the peers may be added. The format level then stays within their reach until {@link
-     * FormatLevelHold#release}.
+     * Blocks until the peers may be added. The format level then stays at one that they support until
+     * {@link FormatLevelHold#release}.
      *
      * @throws RefusedException if a peer can't take part
      * @throws UnavailableException if a peer does not answer
@@ -42,7 +42,7 @@ record NewPeerCheck(RaftNode raft) {
                 throw new RefusedException(refusal);
             });
         }
-        // first, so that a refusal need not wait for the hold
+        // check before the hold as well, so that a refusal need not wait for it
         answers.forEach(this::check);
         int lowest = answers.stream()
                 .mapToInt(peer -> peer.formats().highestAllowed())

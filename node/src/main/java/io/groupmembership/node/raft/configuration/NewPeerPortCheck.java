@@ -22,7 +22,7 @@ final class NewPeerPortCheck {
 
     private NewPeerPortCheck() {}
 
-    /** @throws UnavailableException with the address that does not answer within the limit */
+    /** @throws UnavailableException with the address that does not answer within the timeout */
     static void await(String leaderNodeId, RaftState.Peer peer, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         for (String address : List.of(peer.address(), peer.clientAddress())) {

@@ -33,7 +33,7 @@ public final class RaftAdministrator implements RaftAdministration {
     /** A peer that was silent for longer does not count towards the majority after a change. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
 
-    /** The limit for a new peer, which has to fetch a snapshot first. */
+    /** How long a change may take. A new peer has to fetch a snapshot first. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(90);
 
     /** A follower that is further behind has to fetch a snapshot, or needs a long time to catch up. */
@@ -97,8 +97,8 @@ public final class RaftAdministrator implements RaftAdministration {
     }
 
     /**
-     * Makes the remaining steps to the wanted configuration. Ratis refuses each step until the previous one is
-     * committed in its own term.
+     * Runs the remaining steps to the wanted configuration. Ratis refuses each step until the previous one is committed
+     * in its own term.
      */
     private CompletableFuture<RaftState> runSteps(
             RaftServer server, RaftServer.Division division, List<RaftState.Peer> wanted, long deadlineNanos) {
@@ -137,7 +137,9 @@ public final class RaftAdministrator implements RaftAdministration {
                 : failure;
     }
 
-    /** The peerIds that the leader has heard from recently and that have nearly caught up, including its own. */
+    /**
+     * Returns the peerIds that the leader has heard from recently and that have nearly caught up, including its own.
+     */
     private Set<String> healthyPeers(RaftState current) {
         Map<String, DivisionStatus.Follower> followers = raft.knownFollowers();
         Set<String> healthyPeers = new HashSet<>(Set.of(current.peerId()));

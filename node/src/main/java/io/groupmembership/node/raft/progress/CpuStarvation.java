@@ -5,15 +5,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how much longer a node that lacks processor time waits for the other nodes. Elections and new connections cost
- * more than anything else that it does, so false alarms would keep it starved. Pure, and not thread-safe.
+ * Detects that the node lacks processor time, and decides by which factor it extends its timeouts for other nodes.
+ * Elections and new connections cost more than anything else that it does, so false alarms would keep it starved. Pure,
+ * and not thread-safe.
  *
- * <p>The factor doubles, up to {@value #MAX_FACTOR}, after three seconds in which the watchdog often woke up late. It is
- * 1 again after ten seconds without that. A single pause changes nothing.
+ * <p>The factor doubles, up to {@value #MAX_FACTOR}, after three seconds in which the watchdog often woke up late. It
+ * is 1 again after ten seconds without that. A single pause changes nothing.
  *
- * <p>That detects a quota, but not busy neighbours, because the scheduler prefers a thread that mostly sleeps. So while
- * nothing is committed, the factor also doubles after each second in which the threads together waited a second for
- * a processor. A healthy cluster commits with every tick.
+ * <p>That detects a CPU quota, but not busy neighbours, because the scheduler prefers a thread that mostly sleeps. So
+ * while nothing is committed, the factor also doubles after each second in which the threads together waited a second
+ * for a processor. A healthy cluster commits with every tick.
  */
 final class CpuStarvation {
     private static final int MAX_FACTOR = 4;
@@ -22,10 +23,13 @@ final class CpuStarvation {
     private static final long WINDOW_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long RESET_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Nodes that start together keep the processors busy for a while, which is no reason to slow their elections. */
+    /**
+     * How long after the start missing commits are ignored. Nodes that start together keep the processors busy for a
+     * while, which is no reason to slow their elections.
+     */
     private static final long START_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /** Longer than two usual elections. */
+    /** How long nothing must be committed before sampling begins. This is longer than two normal elections. */
     private static final long STALL_NANOS = Duration.ofSeconds(3).toNanos();
 
     private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -72,7 +76,7 @@ final class CpuStarvation {
         factor = Math.min(2 * factor, MAX_FACTOR);
     }
 
-    /** Returns the factor. */
+    /** Records a wake-up of the watchdog, and returns the factor for the timeouts. */
     int onWakeUp(long nowNanos) {
         lateWakeUps += nowNanos - wokeNanos >= LATE_NANOS ? 1 : 0;
         wakeUps++;

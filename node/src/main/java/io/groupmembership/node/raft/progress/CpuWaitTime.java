@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class CpuWaitTime {
     private CpuWaitTime() {}
 
-    /** The sum over the threads that exist now; 0 on other systems. */
+    /** Returns the sum over the threads that exist now; 0 on other systems. */
     static long waitedNanos() {
         try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
             return threads.mapToLong(CpuWaitTime::waitedNanos).sum();

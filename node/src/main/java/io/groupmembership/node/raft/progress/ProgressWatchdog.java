@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at a node's progress, and carries out what {@link StallDetector} decides. It has a thread of its own, and needs neither
- * the disk nor the replicated state, because those may be what is stuck.
+ * Polls a node's progress, and carries out what {@link StallDetector} decides. It has a thread of its own, and needs
+ * neither the disk nor the replicated state, because those may be what is stuck.
  */
 public final class ProgressWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressWatchdog.class);
@@ -29,7 +29,7 @@ public final class ProgressWatchdog implements AutoCloseable {
         Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, stepDown));
     }
 
-    /** Records that a loop has turned, and when it should do so again. */
+    /** Records that a loop has run, and how soon it should run again. */
     public void recordLoopIteration(Subsystem loop, Duration period) {
         dueNanos.put(loop, System.nanoTime() + period.toNanos());
     }
@@ -38,7 +38,7 @@ public final class ProgressWatchdog implements AutoCloseable {
         return fitToLead;
     }
 
-    /** Why this node makes no progress; empty if it does, or is idle. */
+    /** Returns why this node makes no progress; empty if it does, or is idle. */
     public Optional<RaftState.Stall> stall() {
         return stall;
     }
@@ -116,7 +116,7 @@ public final class ProgressWatchdog implements AutoCloseable {
         }
     }
 
-    /** The node's own log may be on the stalled disk. */
+    /** Logs on another thread, because the log file may be on the stalled disk. */
     private static void warn(String line) {
         Thread.ofPlatform().name("watchdog-log").daemon().start(() -> LOG.warn(line));
     }

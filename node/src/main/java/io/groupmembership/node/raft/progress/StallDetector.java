@@ -8,31 +8,37 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the parts of a node that have work, but make no progress. Pure, and not thread-safe.
+ * Finds the subsystems of a node that have work, but make no progress. Pure, and not thread-safe.
  *
  * <ol>
- *   <li>A part is stalled while it has work and its counter stands still. An idle part is never stalled. Only time in
- *       which the node was looked at counts, so a pause of the whole process is no stall.
- *   <li>A node is unfit to lead if one of its own parts has been stalled for two seconds.
- *   <li>An unfit leader gives way if the others can do better: the stall has lasted ten times as long as a majority
+ *   <li>A subsystem is stalled while it has work and its counter stands still. An idle subsystem is never stalled. Only
+ *       time in which the watchdog was running counts, so a pause of the whole process is no stall.
+ *   <li>A node is unfit to lead if one of its own subsystems has been stalled for two seconds.
+ *   <li>An unfit leader steps down if the others can do better: the stall has lasted ten times as long as a majority
  *       without the leader needs to store an entry. If all disks are slow, an election would only make things worse: a
  *       vote needs several writes, so it might never end.
- *   <li>A leader also gives way if three writes in a row have each taken half a second, and three times as long as the
+ *   <li>A leader also steps down if three writes in a row have each taken half a second, and three times as long as the
  *       others need. A request waits for several writes, so with such a disk all requests may time out.
  *   <li>A node with a stuck monitor can still commit, so it is better than no leader. After five seconds without a
- *       leader, that stall no longer makes it unfit. Otherwise a bug that sticks all monitors would stop all writes.
+ *       leader, that stall no longer makes it unfit. Otherwise a bug that blocks all monitors would stop all writes.
  * </ol>
  */
 final class StallDetector {
     static final Duration PERIOD = Duration.ofMillis(100);
 
-    /** With an election, this is shorter than a node's lease. */
+    /** A stall this long makes a node unfit to lead. Together with an election, it is shorter than a node's lease. */
     static final Duration UNFIT_AFTER = Duration.ofSeconds(2);
 
-    /** Longer, because a node that is not ready gets no requests: that must not happen to all nodes on slow disks. */
+    /**
+     * A stall this long makes a node unready. It is longer, because a node that is not ready gets no requests: that
+     * must not happen to all nodes on slow disks.
+     */
     static final Duration UNHEALTHY_AFTER = Duration.ofSeconds(5);
 
-    /** Several elections, so that every other node has had its chance. */
+    /**
+     * After this long without a leader, a node with a stuck monitor may lead. It spans several elections, so that every
+     * other node has had its chance.
+     */
     static final Duration LAST_RESORT_AFTER = Duration.ofSeconds(5);
 
     private static final int SLOWER_THAN_OTHERS = 10;
@@ -50,7 +56,7 @@ final class StallDetector {
     private long lastCheckNanos;
     private long stepNanos;
 
-    /** The entry that the others are timed with, and how long it has waited for them. */
+    /** The entry that measures the followers' speed, and how long they have taken for it so far. */
     private long timedIndex = -1;
 
     private long timedNanos;
@@ -72,13 +78,13 @@ final class StallDetector {
         lastCheckNanos = nowNanos;
     }
 
-    /** Begins a look at the node; the calls that follow say what was seen. */
+    /** Begins a check of the node. The calls that follow record its observations. */
     void beginCheck(long nowNanos) {
         stepNanos = Math.min(nowNanos - lastCheckNanos, MAX_STEP_NANOS);
         lastCheckNanos = nowNanos;
     }
 
-    /** @param done a counter that changes whenever the part finishes something */
+    /** @param done a counter that changes whenever the subsystem finishes something */
     void recordProgress(Subsystem subsystem, long done, boolean hasWork) {
         Counter counter = counters.computeIfAbsent(subsystem, _ -> new Counter());
         if (subsystem == Subsystem.DISK && done != counter.value) {
@@ -89,7 +95,7 @@ final class StallDetector {
         counter.value = done;
     }
 
-    /** Call this after the parts. */
+    /** Records whether this node knows a leader. Call it after {@link #recordProgress}. */
     void recordLeader(boolean known) {
         leaderlessNanos = known ? 0 : leaderlessNanos + stepNanos;
         lastResort =
@@ -97,7 +103,7 @@ final class StallDetector {
     }
 
     /**
-     * Times the followers of a leader, and returns whether it should give way.
+     * Times the followers of a leader, and returns whether it should step down.
      *
      * @param matchIndices the last entry on the disk of each follower
      * @param peers the size of the configuration, with the leader
@@ -128,7 +134,7 @@ final class StallDetector {
         slowWrites = 0;
     }
 
-    /** The part that makes this node unfit to lead. */
+    /** Returns the subsystem that makes this node unfit to lead. */
     Optional<Subsystem> unfitSubsystem() {
         return counters.keySet().stream()
                 .filter(subsystem -> subsystem.isLocal() && stalledNanos(subsystem) >= UNFIT_AFTER.toNanos())
@@ -136,7 +142,7 @@ final class StallDetector {
                 .findFirst();
     }
 
-    /** Why this node is not healthy. */
+    /** Returns the stall that has lasted long enough to make this node unhealthy. */
     Optional<RaftState.Stall> reportableStall() {
         return counters.keySet().stream()
                 .filter(subsystem -> stalledNanos(subsystem) >= UNHEALTHY_AFTER.toNanos())

@@ -1,6 +1,9 @@
 package io.groupmembership.node.raft.progress;
 
-/** A part of a node that can stop while its process lives on. The first ones stop those after them. */
+/**
+ * A part of a node that can stall while its process keeps running. A stall of an earlier one also stalls the later
+ * ones.
+ */
 public enum Subsystem {
     VOLUME("volume", "its files are gone"),
     DISK("disk", "its disk has not finished a write"),
@@ -17,7 +20,7 @@ public enum Subsystem {
         this.reason = reason;
     }
 
-    /** Its name in JSON and metrics. */
+    /** Returns its name in JSON and metrics. */
     public String word() {
         return word;
     }
@@ -26,7 +29,7 @@ public enum Subsystem {
         return reason;
     }
 
-    /** Whether a stall of this part is the node's own fault, so that another node would lead better. */
+    /** Whether a stall of this subsystem is the node's own fault, so that another node would lead better. */
     boolean isLocal() {
         return this != MAJORITY;
     }

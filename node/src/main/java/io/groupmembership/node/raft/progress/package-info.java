@@ -1,4 +1,4 @@
-/** Finds a node that is alive, but does not work. */
+/** Detects that this node is running but makes no progress. */
 @NullMarked
 package io.groupmembership.node.raft.progress;
 

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a failed appender, instead of Ratis.
+ * Replaces a failed log appender, so that Ratis's own faulty restart never runs.
  *
  * <p>An appender can fail in normal operation, for example if an answer changes the next index while it builds a
  * request. Ratis 3.3.0 ({@code LeaderStateImpl.restart}) can then lose the follower until the leader changes:
@@ -22,7 +22,7 @@ final class AppenderReplacement {
 
     private AppenderReplacement() {}
 
-    /** Returns at once. */
+    /** Replaces the appender in the background. */
     static void replace(LogAppender failed, Exception cause) {
         LOG.warn("replacing the appender of {}, which failed: {}", failed.getFollowerId(), cause.toString());
         // a leader that steps down holds the lock while it waits for its appenders

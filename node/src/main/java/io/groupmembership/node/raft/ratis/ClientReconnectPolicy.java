@@ -3,8 +3,8 @@ package io.groupmembership.node.raft.ratis;
 import java.time.Duration;
 
 /**
- * Decides when a node replaces its connection for batches and messages to another node. That fails all requests on it, so
- * a connection that is only slow must stay. Pure, and not thread-safe; times are those of {@link System#nanoTime}.
+ * Decides when a node replaces its connection for batches and messages to another node. That fails all requests on it,
+ * so a connection that is only slow must stay. Pure, and not thread-safe; times are those of {@link System#nanoTime}.
  *
  * <ol>
  *   <li>A connection that reports an error is replaced.
@@ -14,7 +14,7 @@ import java.time.Duration;
  * </ol>
  */
 final class ClientReconnectPolicy {
-    /** Until the old connection is closed, requests may still use it. */
+    /** For this long after a replacement, requests may still use the old connection. */
     private static final long CLOSING_NANOS = Duration.ofMillis(300).toNanos();
 
     private static final long FIRST_ANSWER_NANOS = Duration.ofSeconds(4).toNanos();

@@ -8,8 +8,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 
 /**
- * Replaces a client's connections when {@link ClientReconnectPolicy} says so. The client itself waits longer after each failure,
- * so it would notice late that a node is back.
+ * Replaces a client's connections when {@link ClientReconnectPolicy} says so. The client itself waits longer after each
+ * failure, so it would notice late that a node is back.
  */
 public final class ClientReconnector {
     private final RaftClient client;

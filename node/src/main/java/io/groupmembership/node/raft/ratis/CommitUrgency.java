@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Whether a leader must tell its followers of commits at once. Watchers and monitors wait for every change of a group.
- * But readers of a key ask the leader first, and its watchers can wait a few milliseconds. So while only keys are written
- * and nobody reads, the news of a commit can travel with the next entry, which saves half of the messages. Thread-safe.
+ * Tracks whether a leader must notify its followers of commits at once. Watchers and monitors wait for every change of
+ * a group. But readers of a key ask the leader first, and its watchers can wait a few milliseconds. So while only keys
+ * are written and nobody reads, the new commit index can travel with the next entry, which saves half of the messages.
+ * Thread-safe.
  */
 public final class CommitUrgency {
-    /** Longer than most commits take, and much shorter than the time between two ticks. */
+    /**
+     * How long commits stay urgent: longer than most commits take, and much shorter than the time between two ticks.
+     */
     static final long URGENT_NANOS = 20_000_000;
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -35,7 +38,9 @@ public final class CommitUrgency {
         return nowNanos - untilNanos < 0;
     }
 
-    /** A batch without requests is a barrier for reads. */
+    /**
+     * Makes commits urgent unless the batch only writes keys. An empty batch is a barrier for reads, so it is urgent.
+     */
     public void onAppend(Batch batch, long nowNanos) {
         if (batch.requests().isEmpty() || !batch.requests().stream().allMatch(CommitUrgency::changesKey)) {
             raise(nowNanos);
@@ -48,7 +53,7 @@ public final class CommitUrgency {
                 || request.command() instanceof Command.IfOwner;
     }
 
-    /** Somebody is about to wait for a commit. */
+    /** Makes commits urgent, because somebody is about to wait for one. */
     void raise(long nowNanos) {
         boolean was = isUrgent(nowNanos);
         untilNanos = nowNanos + URGENT_NANOS;

@@ -10,7 +10,10 @@ import org.apache.ratis.server.RaftServer;
 final class Divisions {
     private Divisions() {}
 
-    /** Empty if the request is for another group. Leave it unchanged then: Ratis refuses it, and says why. */
+    /**
+     * Returns empty if the request is for another group. Callers should pass such a request on unchanged: Ratis refuses
+     * it, and says why.
+     */
     static Optional<RaftServer.Division> of(RaftServer server, RaftRpcRequestProto request) {
         try {
             return Optional.of(server.getDivision(

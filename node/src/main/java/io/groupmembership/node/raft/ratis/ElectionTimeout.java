@@ -3,8 +3,9 @@ package io.groupmembership.node.raft.ratis;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Stretches the longest election timeout of a running server, which is also how long a leader waits for its majority.
- * The shortest one stays, because a leader's heartbeats follow it, and its followers may not wait longer.
+ * Scales the maximum election timeout of a running server, which is also how long a leader waits for its majority. The
+ * minimum is unchanged, because it sets the leader's heartbeat interval, and the followers may not have extended their
+ * own timeouts.
  */
 public final class ElectionTimeout {
     private ElectionTimeout() {}
@@ -14,7 +15,7 @@ public final class ElectionTimeout {
                 division, division.properties().minRpcTimeout().multiply(2.0 * factor));
     }
 
-    /** The waits before a connection is replaced are stretched by the same factor. */
+    /** Returns the current factor. It also applies to the timeouts after which connections are replaced. */
     public static int factor(RaftServer.Division division) {
         return Math.max(
                 1,

@@ -7,10 +7,13 @@ import java.time.Duration;
  * die without a reset, and Ratis has no setting for gRPC's pings. Pure, and not thread-safe.
  */
 final class FollowerReconnectPolicy {
-    /** Short, because heartbeats are answered without a write to the disk. */
+    /** How long a follower may be silent. It is short, because heartbeats are answered without a write to the disk. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Ratis takes three seconds to close the old connection. */
+    /**
+     * The minimum time between two reconnects to a silent follower. Ratis takes three seconds to close the old
+     * connection.
+     */
     private static final long BETWEEN_CONNECTIONS_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
@@ -21,7 +24,10 @@ final class FollowerReconnectPolicy {
     private long progress;
     private long progressNanos;
 
-    /** Doubles with each attempt, because a large entry on a slow network may need longer. */
+    /**
+     * How long a follower that is behind may make no progress. It doubles with each attempt, because a large entry on a
+     * slow network may need longer.
+     */
     private long stuckTimeoutNanos = STUCK_NANOS;
 
     FollowerReconnectPolicy(long nowNanos) {
@@ -29,14 +35,16 @@ final class FollowerReconnectPolicy {
         progressNanos = nowNanos;
     }
 
-    /** A node that lacks processor time waits so many times as long, because its handshakes take seconds. */
+    /** Sets the factor by which a node that lacks processor time waits longer, because its handshakes take seconds. */
     void setTimeoutFactor(int newFactor) {
         factor = newFactor;
     }
 
     /**
+     * Records the follower's state, and returns whether to reconnect now.
+     *
      * @param silence the time since the follower's last answer, on either connection
-     * @param done changes whenever the follower stores an entry, or takes a part of a snapshot
+     * @param done changes whenever the follower stores an entry, or acknowledges a snapshot chunk
      * @param behind whether the follower lacks an entry
      */
     boolean checkReconnect(Duration silence, long done, boolean behind, long nowNanos) {

@@ -43,7 +43,7 @@ final class GrpcCallExecutors implements ServerCallExecutorSupplier, ClientInter
         return FREQUENT.contains(method.getFullMethodName());
     }
 
-    /** Null stands for gRPC's threads. */
+    /** Returns a direct executor for frequent calls, and otherwise null, which selects gRPC's thread pool. */
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
         return isFrequent(call.getMethodDescriptor()) ? Runnable::run : null;

@@ -4,14 +4,17 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out when the other nodes can reach this one after its start. Under the same name it may have a new address, which
- * each of them learns at its own time. Until then, it counts for the majority only as long as the leader stays.
+ * Finds out when the other nodes can reach this one after its start. Under the same name it may have a new address,
+ * which each of them learns at its own time. Until then, it counts for the majority only as long as the leader stays.
  *
- * <p>Nodes ask each other for their capacity every few seconds, each on one stream. So contact is made once there are as
- * many streams as nodes that answer such questions themselves.
+ * <p>Nodes ask each other for their capacity every few seconds, each on one stream. So this node is reachable once it
+ * has as many incoming streams as there are nodes that answer its own requests.
  */
 public final class InboundReachability {
-    /** Longer than a DNS server of Kubernetes caches a name. A node that stays away even so must not block this one. */
+    /**
+     * After this long the node counts as reachable anyway, so that a node that never connects can't block it. It is
+     * longer than a DNS server of Kubernetes caches a name.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
     private final LongSupplier clockNanos;
@@ -35,7 +38,7 @@ public final class InboundReachability {
         streams--;
     }
 
-    /** Records how many other nodes have answered the last round of questions with a capacity. */
+    /** Records how many other nodes have answered the last poll with a capacity. */
     public synchronized void setRespondingPeers(int nodes) {
         respondingPeers = nodes;
     }

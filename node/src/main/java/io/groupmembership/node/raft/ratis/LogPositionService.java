@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/** Tells other nodes the position of this node's log. It is one more gRPC service on the port of Ratis. */
+/** Serves the position of this node's log to other nodes. It is one more gRPC service on the port of Ratis. */
 public final class LogPositionService {
     private static final String SERVICE = "groupmembership.Peers";
 
@@ -31,7 +31,7 @@ public final class LogPositionService {
 
     private LogPositionService() {}
 
-    /** Adds the service that answers other nodes' questions to a server. */
+    /** Adds this service to a gRPC server. */
     static NettyServerBuilder addTo(NettyServerBuilder builder, Supplier<RaftServer> server) {
         return builder.addService(ServerServiceDefinition.builder(SERVICE)
                 .addMethod(

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Discards Ratis's own metrics. A node does not publish them, and Ratis has no setting to turn them off: it would update
- * a dozen histograms for each log entry.
+ * Discards Ratis's own metrics. A node does not publish them, and Ratis has no setting to turn them off: it would
+ * update a dozen histograms for each log entry.
  *
  * <p>Public, because Ratis loads it as a service.
  */

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the parts of snapshots whose transfer broke off. Ratis 3.3.0 receives each attempt in a directory of its own
+ * Deletes the chunks of snapshots whose transfer broke off. Ratis 3.3.0 receives each attempt in a directory of its own
  * ({@code SnapshotManager.appendSnapshot}) and leaves it there, so a few failed attempts would fill the volume.
  */
 record PartialSnapshotCleaner(Supplier<RaftServer> server) implements ServerInterceptor {
@@ -63,7 +63,7 @@ record PartialSnapshotCleaner(Supplier<RaftServer> server) implements ServerInte
 
     private void delete(InstallSnapshotRequestProto chunk, Predicate<String> names) {
         Divisions.of(server.get(), chunk.getServerRequest()).ifPresent(division -> {
-            // Ratis holds this lock while it writes a part, and while it installs the snapshot
+            // Ratis holds this lock while it writes a chunk, and while it installs the snapshot
             synchronized (division) {
                 File[] attempts =
                         division.getRaftStorage().getStorageDir().getTmpDir().listFiles((_, name) -> names.test(name));

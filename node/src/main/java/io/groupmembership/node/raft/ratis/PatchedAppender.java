@@ -24,23 +24,26 @@ import org.jspecify.annotations.Nullable;
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
  * busy is lost.) Commits without {@link CommitUrgency} wait a few milliseconds for the next entry.
  *
- * <p>It also carries out what {@link FollowerReconnectPolicy} and {@link LostReplyDetector} decide, and leaves snapshots to {@link
- * SnapshotSender}.
+ * <p>It also carries out what {@link FollowerReconnectPolicy} and {@link LostReplyDetector} decide, and leaves
+ * snapshots to {@link SnapshotSender}.
  */
 final class PatchedAppender extends GrpcLogAppender {
     private static final Duration CONNECTION_CHECK_INTERVAL = Duration.ofMillis(500);
 
-    /** The longest that an entry waits for the answer to earlier ones: other nodes may be far away. */
+    /** The maximum time that an entry waits for the reply to earlier ones, which may be slow if nodes are far apart. */
     private static final long LINGER_MILLIS = 5;
 
-    /** How long after an entry was sent the news of its commit may wait for the next one. */
+    /** How long after an entry was sent its commit index may wait to travel with the next entry. */
     private static final long COMMIT_DELAY_MILLIS = 5;
 
     private final SnapshotSender snapshots = new SnapshotSender(this);
     private final LostReplyDetector lostReply = new LostReplyDetector();
     private final AwaitForSignal signal;
     private final CommitUrgency urgency;
-    /** Only the appender's thread changes this. It looks for work once more after it has cleared it. */
+    /**
+     * Whether a new commit index waits for the next entry. Only the appender's thread changes this, and it checks for
+     * work once more after clearing it.
+     */
     private volatile boolean delayingCommit;
     /** Used by the appender's thread only. */
     private long lastCommitSent = -1;
@@ -88,7 +91,7 @@ final class PatchedAppender extends GrpcLogAppender {
         return (PatchedServerRpc) getServer().getRaftServer().getServerRpc();
     }
 
-    /** The super constructor calls this too. */
+    /** Unwraps Ratis's own RPC service. The super constructor calls this too. */
     @Override
     public GrpcServicesImpl getServerRpc() {
         return peers().grpc();
@@ -144,8 +147,8 @@ final class PatchedAppender extends GrpcLogAppender {
     }
 
     /**
-     * How much longer to gather entries; the follower's answer ends it too. Each request costs both nodes dozens of
-     * thread switches, however many entries it has.
+     * Returns how much longer to collect entries, unless the follower replies first. Each request costs both nodes
+     * dozens of thread switches, however many entries it has.
      */
     private long lingerMillis() {
         return hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0
@@ -155,7 +158,7 @@ final class PatchedAppender extends GrpcLogAppender {
 
     /**
      * Replaces dead connections. Nothing else would notice them, because a leader can work without one of its
-     * followers. This needs its own thread, because a full connection blocks the appender without a limit.
+     * followers. This needs its own thread, because a full connection blocks the appender indefinitely.
      */
     private void reconnectWhileSilent() {
         FollowerReconnectPolicy policy = new FollowerReconnectPolicy(System.nanoTime());
@@ -177,7 +180,10 @@ final class PatchedAppender extends GrpcLogAppender {
         }
     }
 
-    /** Ratis calls this before each request. It always gets null, so that it never sends a snapshot itself. */
+    /**
+     * Sends a snapshot if the follower needs one. Ratis calls this before each request. It always gets null, so that it
+     * never sends a snapshot itself.
+     */
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         SnapshotInfo snapshot = super.shouldInstallSnapshot();

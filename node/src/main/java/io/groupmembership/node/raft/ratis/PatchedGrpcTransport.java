@@ -15,10 +15,10 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Ratis's gRPC, with this package's workarounds. It flushes data to the disk before others rely on it ({@link
- * FlushBeforeReplyPatch}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead connections ({@link
- * VoteReconnectPolicy}, {@link FollowerReconnectPolicy}), and keeps followers from getting lost ({@link JoiningNodePatch}, {@link
- * UnknownCandidatePatch}, {@link AppenderReplacement}).
+ * Ratis's gRPC, with this package's workarounds. It flushes data to the disk before others rely on it
+ * ({@link FlushBeforeReplyPatch}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead
+ * connections ({@link VoteReconnectPolicy}, {@link FollowerReconnectPolicy}), and keeps followers from getting lost
+ * ({@link JoiningNodePatch}, {@link UnknownCandidatePatch}, {@link AppenderReplacement}).
  *
  * <p>Public, with a public constructor, because Ratis creates it by name.
  */

@@ -22,7 +22,7 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /**
- * Ratis's connections to the other nodes. Flushes this node's own vote to the disk before it asks for votes, and
+ * Wraps Ratis's connections to the other nodes. Flushes this node's own vote to the disk before it asks for votes, and
  * replaces connections that have been silent.
  */
 public final class PatchedServerRpc implements GrpcServices {
@@ -38,7 +38,7 @@ public final class PatchedServerRpc implements GrpcServices {
         this.replies = replies;
     }
 
-    /** For Ratis's own appenders. */
+    /** Returns the wrapped service, which Ratis's own appenders need. */
     GrpcServicesImpl grpc() {
         return grpc;
     }
@@ -49,7 +49,7 @@ public final class PatchedServerRpc implements GrpcServices {
         if (!node.isFitToLead()) {
             throw new IOException("this node makes no progress, so it asks for no votes");
         }
-        // it has voted for itself
+        // a candidate has voted for itself
         node.beforeVote();
         RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         int factor = Divisions.of(replies.server(), request.getServerRequest())
@@ -63,7 +63,7 @@ public final class PatchedServerRpc implements GrpcServices {
         return reply;
     }
 
-    /** The peers that did not answer this node's last request for votes. */
+    /** Returns the peers that did not answer this node's last request for votes. */
     public Set<RaftPeerId> silentVoters() {
         return votes.silentPeers();
     }

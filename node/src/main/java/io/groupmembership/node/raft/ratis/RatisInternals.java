@@ -23,8 +23,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All private parts of Ratis that the workarounds use. They are needed only in rare faults, so they are resolved at
- * the start: a node with another version of Ratis then fails at once.
+ * Accesses by reflection all private parts of Ratis that the workarounds use. They are needed only in rare faults, so
+ * they are resolved at the start: a node with another version of Ratis then fails at once.
  */
 final class RatisInternals {
     private static final Method STATE = method("RaftServerImpl", "getState");
@@ -67,7 +67,7 @@ final class RatisInternals {
         call(SET_CONFIGURATION, call(STATE, division), configuration);
     }
 
-    /** The last entry of the log, or else of the snapshot; null if there is neither. */
+    /** Returns the last entry of the log, or else of the snapshot; null if there is neither. */
     static @Nullable TermIndex lastEntry(RaftServer.Division division) {
         return (TermIndex) call(LAST_ENTRY, call(STATE, division));
     }
@@ -76,7 +76,10 @@ final class RatisInternals {
         return (RaftPeerId) call(VOTED_FOR, call(STATE, division));
     }
 
-    /** Becomes a follower in the term with a new election timer, and writes the vote. Hold the division's lock. */
+    /**
+     * Becomes a follower in the term with a new election timer, and writes the vote. The caller must hold the
+     * division's lock.
+     */
     static void vote(RaftServer.Division division, long term, RaftPeerId candidate) {
         call(FOLLOW, division, term, true, false, "candidate:" + candidate, new AtomicBoolean());
         call(GRANT_VOTE, call(STATE, division), candidate);
@@ -126,7 +129,7 @@ final class RatisInternals {
         return (AwaitToRun) read(EVICTION, log);
     }
 
-    /** The connection over which the appender sends entries. */
+    /** Returns the connection over which the appender sends entries. */
     static RaftServerProtocolServiceStub connection(GrpcLogAppender appender) {
         return (RaftServerProtocolServiceStub) read(STUB, call(CLIENT, appender));
     }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Submits requests on the caller's thread. Ratis's server hands each to another thread and waits for that, which costs
- * two thread switches and frees nobody.
+ * two thread switches and frees no thread.
  */
 public record SameThreadRequests(RaftServer server) implements InvocationHandler {
-    /** The same server, except for that. */
+    /** Returns a proxy of the server that submits client requests on the caller's thread. */
     static RaftServer of(RaftServer server) {
         return (RaftServer) Proxy.newProxyInstance(
                 SameThreadRequests.class.getClassLoader(),

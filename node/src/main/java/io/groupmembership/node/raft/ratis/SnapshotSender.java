@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends snapshots to one follower, on its appender's thread, with Ratis's messages but not with its loop. That loop
- * ({@code GrpcLogAppender.installSnapshot}) keeps every part on the heap for 24 s, notices a failure only after as
+ * ({@code GrpcLogAppender.installSnapshot}) keeps every chunk on the heap for 24 s, notices a failure only after as
  * long, leaves the file open then, and tries again at once.
  */
 final class SnapshotSender {
@@ -40,12 +40,12 @@ final class SnapshotSender {
         this.appender = appender;
     }
 
-    /** Counts over all attempts. Any thread may ask. */
+    /** Returns the number of acknowledged chunks over all attempts. Any thread may call it. */
     long acknowledgedChunks() {
         return acknowledgedChunks.get();
     }
 
-    /** Does nothing during the pause after a failure, or if the follower does not answer heartbeats. */
+    /** Sends the snapshot, except during the backoff after a failure, or if the follower does not answer heartbeats. */
     void sendIfDue(SnapshotInfo snapshot) {
         FollowerInfo follower = appender.getFollower();
         long startNanos = System.nanoTime();
@@ -94,7 +94,7 @@ final class SnapshotSender {
             do {
                 for (; inFlight < MAX_CHUNKS_IN_FLIGHT && chunks.hasNext(); inFlight++) {
                     InstallSnapshotRequestProto chunk = chunks.next();
-                    // checked last: a part names the present term, in which another node may lead
+                    // checked last: a chunk names the present term, in which another node may lead
                     if (!appender.isRunning()) {
                         throw new IOException("this node no longer sends to it");
                     }
@@ -127,7 +127,7 @@ final class SnapshotSender {
         };
     }
 
-    /** The follower's answers, one for each part. */
+    /** The follower's replies, one for each chunk. */
     private static final class Replies implements StreamObserver<InstallSnapshotReplyProto> {
         private static final InstallSnapshotReplyProto END = InstallSnapshotReplyProto.getDefaultInstance();
 

@@ -10,11 +10,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Keeps a late part of a snapshot from changing a follower's configuration.
+ * Keeps a late chunk of a snapshot from changing a follower's configuration.
  *
- * <p>Ratis 3.3.0 adopts the configuration that comes with a part even if it refuses the part ({@code
- * SnapshotInstallationHandler.installSnapshotImpl}). A leader that was paused could so put a follower back on nodes that
- * have been replaced since, and the old and the new nodes could both elect a leader.
+ * <p>Ratis 3.3.0 adopts the configuration that comes with a chunk even if it refuses the chunk
+ * ({@code SnapshotInstallationHandler.installSnapshotImpl}). A leader that was paused could thus put a follower back on
+ * nodes that have been replaced since, and the old and the new nodes could both elect a leader.
  */
 record StaleSnapshotPatch(Supplier<RaftServer> server) implements ServerInterceptor {
     @Override
@@ -40,7 +40,7 @@ record StaleSnapshotPatch(Supplier<RaftServer> server) implements ServerIntercep
                 .isPresent();
     }
 
-    /** Whether its leader is deposed, or a later configuration is committed. */
+    /** Returns whether the chunk's leader is deposed, or a later configuration is committed. */
     private static boolean isStale(InstallSnapshotRequestProto chunk, RaftServer.Division division) {
         long own = division.getRaftConf().getLogEntryIndex();
         return chunk.getLeaderTerm() < division.getInfo().getCurrentTerm()

@@ -13,7 +13,7 @@ public interface TransportHooks {
 
     InboundReachability reachability();
 
-    /** This node's answer to {@link LogPositionService}. */
+    /** Returns this node's answer to {@link LogPositionService}. */
     LogPosition position(RaftServer.Division division);
 
     /** Whether this node may ask for votes. */

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Finds connections to other nodes that must be replaced. After an outage, a connection stays silent for about as long
- * again, because TCP retransmits at growing intervals. If the host is dead, TCP gives up only after a quarter of an
- * hour. A new connection works at once, and resolves the address again.
+ * Decides when a candidate replaces its connection to a peer that does not answer vote requests. After an outage, a
+ * connection stays silent for about as long again, because TCP retransmits at growing intervals. If the host is dead,
+ * TCP gives up only after a quarter of an hour. A new connection works at once, and resolves the address again.
  *
  * <p>Times are those of {@link System#nanoTime}.
  */
@@ -22,7 +22,7 @@ final class VoteReconnectPolicy {
     }
 
     /**
-     * Call this before each request.
+     * Records that a request is about to be sent.
      *
      * @param factor see {@link ElectionTimeout}. Without it, a starved node would never finish a handshake
      * @return whether the peer has been silent for so long that its connection must be replaced
@@ -32,7 +32,7 @@ final class VoteReconnectPolicy {
         return nowNanos - since >= factor * timeoutNanos && sinceNanos.replace(peer, since, nowNanos);
     }
 
-    /** The peers that have not answered the last request. */
+    /** Returns the peers that have not answered the last request. */
     Set<RaftPeerId> silentPeers() {
         return Set.copyOf(sinceNanos.keySet());
     }

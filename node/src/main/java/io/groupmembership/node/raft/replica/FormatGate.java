@@ -27,10 +27,10 @@ import java.util.function.Function;
  * @param log proposes a request without any check
  */
 public record FormatGate(Replica replica, Function<CommandRequest, CompletableFuture<Result>> log) {
-    /** Enough for a new TLS connection to a distant node. */
+    /** How long a node has to report its levels. It is enough for a new TLS connection to a distant node. */
     public static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Like {@link Replica#submit}. */
+    /** Submits a request like {@link Replica#submit}, if its format level passes the checks above. */
     public CompletableFuture<Result> submit(CommandRequest request) {
         FormatLevel needed = FormatLevel.of(request.command());
         // most requests need not wait for the state
@@ -59,7 +59,10 @@ public record FormatGate(Replica replica, Function<CommandRequest, CompletableFu
         return replica.read(state -> state.resultIfUnchanged(request)).map(CompletableFuture::completedFuture);
     }
 
-    /** A peer that was admitted while the others were asked has not agreed. */
+    /**
+     * Fails unless every node allows the level. It also fails if the peers change meanwhile, because a new one was not
+     * asked.
+     */
     private CompletableFuture<Void> requireAllowedByAll(FormatLevel needed) {
         List<RaftState.Peer> queried = replica.status().state().peers();
         return queryAll(needed).thenCompose(_ -> replica.barrier()).thenRun(() -> {
@@ -69,7 +72,7 @@ public record FormatGate(Replica replica, Function<CommandRequest, CompletableFu
         });
     }
 
-    /** Fails at the first refusal, without waiting for silent nodes. */
+    /** Asks every node whether it allows the level. Fails at the first refusal, without waiting for silent nodes. */
     private CompletableFuture<Void> queryAll(FormatLevel needed) {
         Map<String, CompletableFuture<Optional<FormatSupport>>> answers = replica.queryFormatSupport(QUERY_TIMEOUT);
         CompletableFuture<Void> allowed = new CompletableFuture<>();

@@ -15,7 +15,7 @@ public final class FormatLevelException extends RuntimeException {
         this.undecided = undecided;
     }
 
-    /** @param support does not allow the level */
+    /** @param support the node's answer, which does not allow the level */
     static FormatLevelException refusedBy(String nodeId, FormatSupport support, FormatLevel needed) {
         if (support.addsPeer()) {
             return nodesChange(needed);
@@ -43,7 +43,7 @@ public final class FormatLevelException extends RuntimeException {
         return undecided;
     }
 
-    /** The reason why a request failed, if it is of this kind. */
+    /** Returns the cause of a failed request, if it is an exception of this class. */
     public static Optional<FormatLevelException> causeOf(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof FormatLevelException level ? Optional.of(level) : Optional.empty();

@@ -41,7 +41,8 @@ public interface Replica {
     /**
      * Asks all nodes of the configuration, including this one, which format levels they accept.
      *
-     * @return by nodeId. The futures never fail: one is empty if its node does not answer within the limit
+     * @return the answers by nodeId. The futures never fail: one is empty if its node does not answer within the
+     *     timeout
      */
     Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration timeout);
 
@@ -61,11 +62,14 @@ public interface Replica {
         return CompletableFuture.completedFuture(false);
     }
 
-    /** Present if this is the only node and its files are gone: it has stopped, and its state is the last copy. */
+    /**
+     * Describes the loss if this is the only node and its files are gone. Its Raft server has then stopped, and its
+     * state in memory is the last copy.
+     */
     default Optional<String> lostVolume() {
         return Optional.empty();
     }
 
-    /** The Raft group as this node sees it now. */
+    /** Returns the Raft group as this node sees it now. */
     RaftStatus status();
 }

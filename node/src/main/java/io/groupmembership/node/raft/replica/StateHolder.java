@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of this node, with one writer and many readers.
+ * Holds this node's copy of the replicated state, for one writer and many readers.
  *
  * <p>Readers see the state between two entries. Listeners get an entry's events once readers can see its changes, in
  * log order, on the writer's thread.
@@ -95,7 +95,9 @@ public final class StateHolder {
         MembershipState load() throws IOException;
     }
 
-    /** Replaces the state. Readers wait meanwhile, because the heap has no room for the old state beside the new one. */
+    /**
+     * Replaces the state. Readers wait meanwhile, because the heap has no room for the old state beside the new one.
+     */
     public void replace(Loader snapshot, long logIndex) throws IOException {
         MembershipState loaded;
         lock.writeLock().lock();

@@ -24,14 +24,17 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * The first start of a founding node, if its cluster begins from a backup. Creates the node's Raft storage from the
- * copy of the backup in its data directory. All founding nodes create the same storage: a snapshot of term 1 at the
- * index where the backup ended, the founding peers, and a log that begins after it.
+ * Creates a founding node's Raft storage from the backup in its data directory, at its first start. All founding nodes
+ * create the same storage: a snapshot of term 1 at the index where the backup ended, the founding peers, and a log that
+ * begins after it.
  *
  * <p>The vote is written last, and marks the storage as complete. A start that was interrupted before that is repeated.
  */
 public final class BackupImport {
-    /** Not 0: Ratis assumes that a peer in term 0 has lost its log, and ignores its vote. */
+    /**
+     * The term of the imported snapshot. It can't be 0: Ratis assumes that a peer in term 0 has lost its log, and
+     * ignores its vote.
+     */
     private static final long TERM = 1;
 
     private final NodeIdentity identity;

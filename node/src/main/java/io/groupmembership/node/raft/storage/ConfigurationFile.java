@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis's {@code raft-meta.conf}: the latest committed peers, as a log entry without a checksum. If Ratis can't read
- * it, it silently continues with the founding peers of the cluster, and so may have a different majority.
+ * Reads, checks and writes Ratis's {@code raft-meta.conf}: the latest committed peers, as a log entry without a
+ * checksum. If Ratis can't read it, it silently continues with the founding peers of the cluster, and so may have a
+ * different majority.
  */
 final class ConfigurationFile {
     static final String NAME = "raft-meta.conf";
@@ -39,12 +40,12 @@ final class ConfigurationFile {
     /** @param index the index of the configuration's log entry, -1 if there is no configuration */
     record Summary(long index, long checksum) {}
 
-    /** The current content; empty if the file is damaged. */
+    /** Returns the index and checksum of the current content; empty if the file is damaged. */
     Optional<Summary> readSummary() throws IOException {
         return bytes().map(ConfigurationFile::summarize).orElse(Optional.of(new Summary(-1, 0)));
     }
 
-    /** The entry in the file, if there is one. Call it only after {@link #checkOrRepair}. */
+    /** Returns the entry in the file, if there is one. Call it only after {@link #checkOrRepair}. */
     Optional<LogEntryProto> entry() throws IOException {
         Optional<byte[]> bytes = bytes();
         return bytes.isEmpty() ? Optional.empty() : Optional.of(LogEntryProto.parseFrom(bytes.get()));
@@ -60,7 +61,9 @@ final class ConfigurationFile {
                 .toList();
     }
 
-    /** Replaces the file while Raft does not run. A configuration in the log then counts only if its index is higher. */
+    /**
+     * Replaces the file while Raft does not run. A configuration in the log then counts only if its index is higher.
+     */
     void write(List<RaftState.Peer> peers, long index) throws IOException {
         RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
         for (RaftState.Peer peer : peers) {
@@ -103,7 +106,7 @@ final class ConfigurationFile {
     }
 
     /**
-     * Compares the file with its recorded content, and restores it from the log if possible.
+     * Compares the file with the watermark, and restores it from the log if possible.
      *
      * @param snapshotIndex the index up to which a snapshot has everything
      */
@@ -132,8 +135,8 @@ final class ConfigurationFile {
     }
 
     /**
-     * Whether the file is newer than the record. Then its configuration is in the log, or came with the first part of a
-     * snapshot: in that case it is the leader's latest one, and may be newer than the snapshot.
+     * Whether the file is newer than the watermark. Then its configuration is in the log, or came with the first chunk
+     * of a snapshot: in that case it is the leader's latest one, and may be newer than the snapshot.
      */
     private boolean isLater(Optional<Summary> now, Watermark watermark, List<LogSegment> log, long snapshotIndex)
             throws IOException {

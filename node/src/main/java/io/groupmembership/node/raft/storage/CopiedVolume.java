@@ -19,16 +19,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A volume that was restored into another Kubernetes namespace. Its cluster may still run in the first one, with the
- * same id, certificates and secrets. So the copy must contact neither that cluster's nodes nor its members, which would
- * take it for one of their own nodes.
+ * Handles a volume that was restored into another Kubernetes namespace. Its cluster may still run in the first one,
+ * with the same id, certificates and secrets. So the copy must contact neither that cluster's nodes nor its members,
+ * which would take it for one of their own nodes.
  */
 final class CopiedVolume {
     private static final Pattern IN_NAMESPACE = Pattern.compile(".*\\.([a-z0-9-]+)\\.svc:[0-9]+");
 
     private CopiedVolume() {}
 
-    /** The namespace in which the volume was written; empty unless the node runs in another one now. */
+    /** Returns the namespace in which the volume was written; empty unless the node runs in another one now. */
     static Optional<String> originalNamespace(RaftState.Peer before, RaftState.Peer now) {
         Optional<String> current = namespace(now);
         return namespace(before).filter(former -> current.isPresent() && !former.equals(current.get()));

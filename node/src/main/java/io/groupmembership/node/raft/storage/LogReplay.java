@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * The state that a volume's snapshot and log lead to, read without Raft and without a write. Every entry counts,
- * committed or not, because the volume does not record exactly which ones are.
+ * Rebuilds the state from a volume's snapshot and log, without starting Raft or writing anything. Every entry is
+ * applied, committed or not, because the volume does not record exactly which ones are.
  */
 final class LogReplay {
     private final MembershipState state;
@@ -87,12 +87,12 @@ final class LogReplay {
         return lastTerm;
     }
 
-    /** The last entry that the state has; -1 if it has none. */
+    /** Returns the index of the last applied entry; -1 if there is none. */
     long lastIndex() {
         return lastIndex;
     }
 
-    /** False if damage or a gap has kept later entries out of the state. */
+    /** Returns false if damage or a gap has kept later entries out of the state. */
     boolean isComplete() {
         return complete;
     }

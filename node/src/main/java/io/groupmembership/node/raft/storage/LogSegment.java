@@ -50,7 +50,6 @@ record LogSegment(
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = 4;
 
-    /** The possible flaws of a segment. */
     enum Flaw {
         NONE,
         /** The last write was not finished: it ends in zeros, or at the end of the file. */
@@ -90,7 +89,7 @@ record LogSegment(
     /** An open segment, and what identifies its file apart from the name. */
     record OpenSegment(Path file, @Nullable Object key) {}
 
-    /** The open segment, if it has an entry up to that index. */
+    /** Returns the open segment, if it has an entry up to that index. */
     static Optional<OpenSegment> findOpen(Path directory, long to) throws IOException {
         for (SegmentName name : names(directory)) {
             if (name.end() < 0 && name.start() <= to) {
@@ -114,7 +113,7 @@ record LogSegment(
 
     private record SegmentName(Path file, long start, long end) {}
 
-    /** Empty if the name is not that of a segment. */
+    /** Parses a file name; empty if it is not that of a segment. */
     private static Optional<SegmentName> parseName(Path file) {
         String name = String.valueOf(file.getFileName());
         Matcher closed = CLOSED.matcher(name);

@@ -29,7 +29,7 @@ public final class OfflineBackup {
      * Writes everything that the volume has, up to the first damage.
      *
      * @return a warning if the volume is damaged
-     * @throws InvalidSetupException if the directory is no node's, has no data, or is in use
+     * @throws InvalidSetupException if the directory is not a node's, has no data, or is in use
      */
     public static Optional<String> backUp(Path dataDirectory, long nowMillis, OutputStream out) throws IOException {
         VolumeOwner owner = VolumeOwner.read(dataDirectory);
@@ -48,7 +48,10 @@ public final class OfflineBackup {
                 : Optional.of("the volume is damaged: the backup lacks everything after log entry " + log.lastIndex());
     }
 
-    /** The name depends on the recovery epoch, and an unfinished recovery may have changed it already. */
+    /**
+     * Finds the directory of the Raft group. Its name depends on the recovery epoch, and an unfinished recovery may
+     * have changed it already.
+     */
     private static Path group(Path dataDirectory) throws IOException {
         try (Stream<Path> entries = Files.list(dataDirectory.resolve(RaftVolume.STORAGE))) {
             List<Path> groups = entries.filter(entry -> Files.isDirectory(entry.resolve("current")))

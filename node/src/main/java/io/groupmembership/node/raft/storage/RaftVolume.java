@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The volume of a peer, before and while Raft uses it. If Ratis finds no storage, it creates an empty one. A peer that
- * has lost its storage must not start like that: it could vote twice in a term, or elect a leader without entries that
- * the peer had acknowledged.
+ * Checks the volume of a peer, before and while Raft uses it. If Ratis finds no storage, it creates an empty one. A
+ * peer that has lost its storage must not start like that: it could vote twice in a term, or elect a leader without
+ * entries that the peer had acknowledged.
  *
- * <p>{@code raft.started} records that Raft has started here, and {@code raft.reached} how far it has come. If one of
- * them is lost, the other shows it.
+ * <p>{@code raft.started} records that Raft has started here, and {@code raft.reached} holds its {@link WatermarkFile
+ * watermark}. If one of them is lost, the other shows it.
  */
 public final class RaftVolume {
     /** The directory in which Ratis keeps its groups, inside the data directory. */
@@ -33,7 +33,7 @@ public final class RaftVolume {
     private static final Logger LOG = LoggerFactory.getLogger(RaftVolume.class);
     private static final String STARTED = "raft.started";
 
-    /** What the file contains if {@code raft.reached} was written too. Older releases left it empty. */
+    /** What {@code raft.started} contains if {@code raft.reached} was written too. Older releases left it empty. */
     private static final String WITH_WATERMARK = "2\n";
 
     private final NodeIdentity identity;
@@ -65,7 +65,7 @@ public final class RaftVolume {
         if (Files.exists(current.resolve(VoteFile.NAME))) {
             List<LogSegment> log = new VolumeCheck(identity.self().nodeId(), group, last).run();
             new AddressMigration(identity, group).migrateOrWarn(log);
-            // a new address changes the record
+            // a new address changes the watermark
             last = readWatermark().orElse(last);
         } else if (Files.exists(started) || last.index() >= 0 || last.term() > 0) {
             throw new InvalidSetupException("the Raft log of this node is gone: " + current.resolve(VoteFile.NAME)
@@ -80,7 +80,7 @@ public final class RaftVolume {
         }
     }
 
-    /** The recorded position; empty if the volume is new, or older than these records. */
+    /** Reads the watermark; empty if the volume is new, or from a release without watermarks. */
     private Optional<Watermark> readWatermark() throws IOException {
         if (watermarkFile.exists()) {
             return Optional.of(
@@ -117,8 +117,8 @@ public final class RaftVolume {
     }
 
     /**
-     * What the next start would miss. Ratis keeps its files open, so it goes on writing to deleted ones. It also renames
-     * some, so a single look can be wrong.
+     * Describes a file that the next start needs, but that is gone. Ratis keeps its files open, so it goes on writing
+     * to deleted ones. It also renames some, so a single check can be wrong.
      */
     public synchronized Optional<String> findMissingFile() {
         Path data = identity.dataDirectory();
@@ -138,12 +138,15 @@ public final class RaftVolume {
                     ? findReplacedSegment()
                     : Optional.of("a part of the log or the snapshot in " + group + " is gone");
         } catch (IOException | DirectoryIteratorException e) {
-            // that shows no loss, and Ratis notices a disk that fails
+            // an I/O error does not prove that a file is gone, and Ratis notices a disk that fails
             return Optional.empty();
         }
     }
 
-    /** Ratis may create an open segment again after it has truncated all of it, but not if an entry was committed. */
+    /**
+     * Detects that another file has replaced the open segment. Ratis may create an open segment again after it has
+     * truncated all of it, but not if an entry was committed.
+     */
     private Optional<String> findReplacedSegment() throws IOException {
         Optional<LogSegment.OpenSegment> now = LogSegment.findOpen(current, last.index());
         if (!now.map(LogSegment.OpenSegment::file).equals(openSegment.map(LogSegment.OpenSegment::file))) {
@@ -155,8 +158,7 @@ public final class RaftVolume {
     }
 
     /**
-     * Records how far the peer has come. If that fails, the check at the next start is weaker, and nothing else
-     * happens.
+     * Saves the watermark. If that fails, the check at the next start is weaker, and nothing else happens.
      *
      * @param index the last entry that is committed and on this disk
      * @param term the peer's current term
@@ -204,7 +206,7 @@ public final class RaftVolume {
         }
     }
 
-    /** The advice for a volume that can't be trusted. */
+    /** Returns what to do about a volume that can't be trusted. */
     public static String advice(String nodeId) {
         return "Replace this node with a new peer, which gets its data from the others: gm nodes replace " + nodeId
                 + " (on Kubernetes: delete its claim and its pod). If this was the only node, restore a backup";

@@ -34,7 +34,7 @@ record SnapshotFile(Path file, long term, long index) {
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
     private static final Pattern LEFTOVER = Pattern.compile("snapshot\\..*\\.(unfinished|tmp)");
 
-    /** The newest first. */
+    /** Lists the snapshots in a directory, newest first. */
     static List<SnapshotFile> all(Path directory) throws IOException {
         List<SnapshotFile> found = new ArrayList<>();
         for (Path file : files(directory)) {
@@ -59,7 +59,7 @@ record SnapshotFile(Path file, long term, long index) {
         return file.resolveSibling(file.getFileName() + ".unfinished");
     }
 
-    /** Does not wait for the disk. */
+    /** Writes the state to the temporary file, without flushing it. */
     void writeTemporary(MembershipState state) throws IOException {
         try (FileOutputStream out = new FileOutputStream(temporaryFile().toFile())) {
             SnapshotCodec.write(state, out);
@@ -69,12 +69,13 @@ record SnapshotFile(Path file, long term, long index) {
         }
     }
 
-    /** Makes the draft a durable snapshot, or deletes it. Returns its digest. */
+    /** Turns the temporary file into a durable snapshot, or deletes it if that fails. Returns its digest. */
     MD5Hash commitTemporary() throws IOException {
         try {
             DurableFile.sync(temporaryFile());
             MD5Hash digest = digestOf(temporaryFile());
-            // first, because Ratis takes a snapshot without a digest for unfinished, and deletes a digest without one
+            // save the digest first: Ratis considers a snapshot without a digest unfinished, and deletes a digest
+            // without a snapshot
             MD5FileUtil.saveMD5File(file.toFile(), digest);
             Files.move(temporaryFile(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             DurableFile.sync(file.resolveSibling("."));
@@ -103,7 +104,7 @@ record SnapshotFile(Path file, long term, long index) {
         return files;
     }
 
-    /** What is wrong with the file, as a phrase that follows its name. */
+    /** Returns what is wrong with the file, as a phrase that follows its name. */
     Optional<String> flaw() throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
             SnapshotCodec.verify(in, Files.size(file));
@@ -121,7 +122,10 @@ record SnapshotFile(Path file, long term, long index) {
         }
     }
 
-    /** Ratis's own method maps the file, which keeps it on the disk after its deletion until a garbage collection. */
+    /**
+     * Computes the MD5. Ratis's own method maps the file, which keeps it on the disk after its deletion until a garbage
+     * collection.
+     */
     private static MD5Hash digestOf(Path file) throws IOException {
         MessageDigest md5 = MD5FileUtil.newMD5();
         try (InputStream in = Files.newInputStream(file)) {

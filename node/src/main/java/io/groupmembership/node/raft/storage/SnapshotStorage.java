@@ -21,7 +21,7 @@ public final class SnapshotStorage extends SimpleStateMachineStorage {
         empty = super.getLatestSnapshot() == null;
     }
 
-    /** Call this before a snapshot is installed. */
+    /** Forgets that the directory is empty. Call this before a snapshot is installed. */
     public void beforeInstall() {
         empty = false;
     }
@@ -41,7 +41,10 @@ public final class SnapshotStorage extends SimpleStateMachineStorage {
         return empty ? null : super.getLatestSnapshot();
     }
 
-    /** Ratis calls this after each round of entries. */
+    /**
+     * Deletes old snapshots, but only after {@link #allowCleanup}, because Ratis calls this after each round of
+     * entries.
+     */
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
         if (cleanupDue) {

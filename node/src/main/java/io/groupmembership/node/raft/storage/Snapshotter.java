@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class Snapshotter {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
 
-    /** A failure may last, and each attempt writes the whole state. */
+    /** How many entries to wait before a retry. A failure may last, and each attempt writes the whole state. */
     private static final int ENTRIES_AFTER_FAILURE = 100;
 
     private final StateHolder holder;
@@ -42,7 +42,10 @@ public final class Snapshotter {
         resetAt(-1);
     }
 
-    /** Counts from a snapshot that was taken or loaded. One that is still being finished is older, and is ignored. */
+    /**
+     * Restarts the count at a snapshot that was taken or loaded. One that is still being finished is older, and is
+     * ignored.
+     */
     public void resetAt(long index) {
         dueAtIndex = index + maxEntries;
         bytes = 0;

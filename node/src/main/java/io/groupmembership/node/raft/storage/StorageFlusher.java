@@ -64,7 +64,7 @@ public final class StorageFlusher {
         flushVote();
     }
 
-    /** Flushes the received parts of a snapshot. Call it before the snapshot replaces the log. */
+    /** Flushes the received chunks of a snapshot. Call it before the snapshot replaces the log. */
     public void flushReceivedChunks() throws IOException {
         try (Stream<Path> files = Files.walk(directory().getTmpDir().toPath())) {
             for (Path file : files.toList()) {

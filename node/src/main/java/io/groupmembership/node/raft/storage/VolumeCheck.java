@@ -114,8 +114,9 @@ final class VolumeCheck {
     // ---- the snapshot
 
     /**
-     * Ratis installs a received snapshot in three steps: it moves the directory of snapshots aside, moves the new one
-     * into its place, and deletes the old one. The process may have died between them.
+     * Cleans up after an interrupted installation. Ratis installs a received snapshot in three steps: it moves the
+     * directory of snapshots aside, moves the new one into its place, and deletes the old one. The process may have
+     * died between them.
      */
     private void finishInstallation() throws IOException {
         try (DirectoryStream<Path> aside = Files.newDirectoryStream(snapshots.resolveSibling("."), "sm.tmp*")) {
@@ -129,7 +130,7 @@ final class VolumeCheck {
         }
     }
 
-    /** Returns the index of the newest intact snapshot, -1 if there is none. */
+    /** Moves damaged snapshots aside. Returns the index of the newest intact snapshot, -1 if there is none. */
     private long repairSnapshots(List<LogSegment> log) throws IOException {
         List<SnapshotFile> flawed = new ArrayList<>();
         String what = "";

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Ratis's {@code raft-meta}: properties without a checksum.
+ * The term and the vote in Ratis's {@code raft-meta}, a properties file without a checksum.
  *
  * @param votedFor a peer id, empty if it did not vote in that term
  */
@@ -34,7 +34,7 @@ record VoteFile(long term, String votedFor) {
         }
     }
 
-    /** The content for a peer that has not voted in a term. */
+    /** Returns the content for a peer that has not voted in a term. */
     static byte[] withoutVote(long term) {
         return ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.US_ASCII);
     }

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Records how far a node has come, in {@code raft.reached} beside its log. A log that ends before that position was
- * truncated, even if the rest of it looks intact. The log itself does not show that.
+ * Stores the highest commit index and term that a node has reached, in {@code raft.reached} beside its log. A log that
+ * ends before that position was truncated, even if the rest of it looks intact. The log itself does not show that.
  *
  * <p>Two slots of {@value #SLOT_BYTES} bytes are written in turn, each with a CRC-32C: if the machine stops during a
  * write, the other slot is still intact. They are written about once a second and never flushed: a lost write only
@@ -41,7 +41,7 @@ final class WatermarkFile {
         return file;
     }
 
-    /** The latest record; empty if neither slot is intact. */
+    /** Reads the latest watermark; empty if neither slot is intact. */
     Optional<Watermark> read() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         if (bytes.length != SLOTS * SLOT_BYTES) {

@@ -52,7 +52,7 @@ final class FormedTestCluster implements AutoCloseable {
                 .form(new ClusterFormation(clusterId, "demo", 0, founder, 1), volume(nodeId));
     }
 
-    /** Each place has other ports. */
+    /** Returns the first port of a numbered range; each number has its own ports. */
     int basePort(int portRange) {
         return basePorts.computeIfAbsent(portRange, _ -> FreePorts.row(PORTS));
     }
