@@ -54,7 +54,7 @@ public final class Main {
             }
             setting("gm.traces")
                     .map(collector -> TracingSettings.forCollector(
-                            collector, identity.self().nodeId(), setting("quarkus.otel.resource.attributes")))
+                            collector, identity.nodeId(), setting("quarkus.otel.resource.attributes")))
                     .ifPresent(settings -> settings.forEach(System::setProperty));
             System.setProperty("quarkus.http.host", identity.bind());
             System.setProperty(

@@ -104,7 +104,7 @@ public class NodeLifecycle {
                 .ifPresent(_ -> LOG.warn(
                         "gm.node-lease is obsolete and ignored: the lease is {} ms on all nodes",
                         timing.nodeLeaseMillis()));
-        String nodeId = identity.self().nodeId();
+        String nodeId = identity.nodeId();
         LeaderLoop newLeaderLoop = new LeaderLoop(raft, registration(), timing, CLOCK::nanos);
         long bootId = ThisMachine.named(settings.machine().orElse(null)).bootId(new SecureRandom().nextLong());
         PeerMessenger newMessenger = new PeerMessenger(nodeId, bootId, timing, raft, newLeaderLoop, missed, failover);
@@ -136,7 +136,7 @@ public class NodeLifecycle {
     }
 
     private Command.NodeUp registration() {
-        String nodeId = identity.self().nodeId();
+        String nodeId = identity.nodeId();
         return new Command.NodeUp(
                 nodeId,
                 httpAddress(),

@@ -22,9 +22,8 @@ final class StartupErrors {
     static Optional<String> configurationError(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             Optional<String> configurationError = switch (cause) {
-                case InvalidSetupException e -> Optional.of(String.valueOf(e.getMessage()));
-                case PolicyException e -> Optional.of(String.valueOf(e.getMessage()));
-                case ConfigurationException e -> Optional.of(String.valueOf(e.getMessage()));
+                case InvalidSetupException _, PolicyException _, ConfigurationException _ ->
+                    Optional.of(String.valueOf(cause.getMessage()));
                 case ConfigValidationException e ->
                     Optional.of(IntStream.range(0, e.getProblemCount())
                             .mapToObj(i -> simplify(e.getProblem(i).getMessage()))

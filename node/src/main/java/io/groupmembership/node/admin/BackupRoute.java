@@ -108,9 +108,7 @@ final class BackupRoute {
      */
     private Buffer sendLastCopy(HttpServerResponse response) {
         VolumeOwner owner = new VolumeOwner(
-                identity.self().nodeId(),
-                identity.clusterId(),
-                identity.cluster().name());
+                identity.nodeId(), identity.clusterId(), identity.cluster().name());
         response.putHeader("Content-Type", "application/octet-stream").setChunked(true);
         OutputStream body = new OutputStream() {
             @Override
@@ -171,7 +169,7 @@ final class BackupRoute {
                     written.recoveryEpoch,
                     written.logIndex,
                     System.currentTimeMillis(),
-                    identity.self().nodeId(),
+                    identity.nodeId(),
                     written.groups,
                     written.members,
                     written.keys,

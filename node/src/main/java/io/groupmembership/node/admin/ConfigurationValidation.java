@@ -1,6 +1,5 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Names;
@@ -104,11 +103,7 @@ final class ConfigurationValidation {
         try {
             HostPort.parse(address);
         } catch (IllegalArgumentException e) {
-            throw invalid(field, e);
+            throw Problems.invalidField(field, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static ProblemException invalid(String field, IllegalArgumentException e) {
-        return Problems.invalidField(field, String.valueOf(e.getMessage()));
     }
 }

@@ -44,7 +44,7 @@ public final class MonitorAssignments implements StateListener {
         // the changes up to here are unknown
         detector.onOwnStateChanged(
                 mine.stream().map(MonitoredMember::incarnation).collect(Collectors.toSet()), state.position());
-        updateLiveNodes(state);
+        detector.setLiveNodes(liveNodes(state));
     }
 
     @Override
@@ -60,14 +60,11 @@ public final class MonitorAssignments implements StateListener {
         if (node.nodeId().equals(nodeId)) {
             slot = node.slot();
         }
-        replica.read(state -> {
-            updateLiveNodes(state);
-            return state;
-        });
+        detector.setLiveNodes(replica.read(MonitorAssignments::liveNodes));
     }
 
-    private void updateLiveNodes(MembershipState state) {
-        detector.setLiveNodes(state.nodes().stream().filter(NodeRecord::live).toList());
+    private static List<NodeRecord> liveNodes(MembershipState state) {
+        return state.nodes().stream().filter(NodeRecord::live).toList();
     }
 
     @Override

@@ -28,7 +28,7 @@ class ReadinessCheck implements HealthCheck {
 
     ReadinessCheck(Replica replica, NodeIdentity identity) {
         this.replica = replica;
-        this.nodeId = identity.self().nodeId();
+        this.nodeId = identity.nodeId();
     }
 
     @Override

@@ -36,15 +36,7 @@ public record NodeIdentity(
         Optional<VolumeIdentity.Restored> restored) {
     /** Creates the identity of a node that has a cluster file instead of {@link VolumeMetadata}. */
     public static NodeIdentity ofClusterFile(Path dataDirectory, ClusterFile cluster, ClusterFile.Node self) {
-        return ofClusterFile(dataDirectory, cluster, self, Optional.empty());
-    }
-
-    private static NodeIdentity ofClusterFile(
-            Path dataDirectory,
-            ClusterFile cluster,
-            ClusterFile.Node self,
-            Optional<VolumeIdentity.Restored> restored) {
-        return new NodeIdentity(dataDirectory, self.host(), cluster, self, Optional.empty(), restored);
+        return new NodeIdentity(dataDirectory, self.host(), cluster, self, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -137,7 +129,12 @@ public record NodeIdentity(
             throw new InvalidSetupException("the data directory " + dataDirectory + " belongs to " + volume.peerId()
                     + ", but this node is " + self.peerId() + ": point the node at its own data directory");
         }
-        return ofClusterFile(dataDirectory, cluster, self, Optional.ofNullable(volume.restored()));
+        return new NodeIdentity(
+                dataDirectory, self.host(), cluster, self, Optional.empty(), Optional.ofNullable(volume.restored()));
+    }
+
+    public String nodeId() {
+        return self.nodeId();
     }
 
     public UUID clusterId() {

@@ -46,28 +46,18 @@ class NodeMetrics implements MeterBinder {
         stateGauge(registry, "gm.groups", "Groups of the cluster", MembershipState::groupCount);
         stateGauge(registry, "gm.members", "Members of the cluster", MembershipState::memberCount);
         stateGauge(registry, "gm.members.monitored", "Members that this node monitors", this::monitored);
-        raftGauge(
-                registry,
-                "gm.raft.term",
-                "The Raft term",
-                status -> status.state().term());
-        raftGauge(
-                registry,
-                "gm.raft.commit.index",
-                "The last entry known to be committed",
-                status -> status.state().commitIndex());
-        raftGauge(
-                registry,
-                "gm.raft.applied.index",
-                "The last applied entry",
-                status -> status.state().appliedIndex());
+        raftGauge(registry, "gm.raft.term", "The Raft term", RaftState::term);
+        raftGauge(registry, "gm.raft.commit.index", "The last entry known to be committed", RaftState::commitIndex);
+        raftGauge(registry, "gm.raft.applied.index", "The last applied entry", RaftState::appliedIndex);
         raftGauge(
                 registry,
                 "gm.nodes",
                 "Nodes of the cluster",
-                status -> status.state().peers().size());
+                state -> state.peers().size());
         raftGauge(registry, "gm.nodes.live", "Live nodes of the cluster", this::live);
-        raftGauge(registry, "gm.raft.is.leader", "1 if this node leads, else 0", status -> status.isLeader() ? 1 : 0);
+        Gauge.builder("gm.raft.is.leader", replica, from -> from.status().isLeader() ? 1 : 0)
+                .description("1 if this node leads, else 0")
+                .register(registry);
         for (Subsystem part : Subsystem.values()) {
             Gauge.builder("gm.node.stalled", replica, from -> stalledSeconds(from.status(), part))
                     .description("How long this part has had work and made no progress; 0 for the first 5 s")
@@ -119,18 +109,18 @@ class NodeMetrics implements MeterBinder {
     }
 
     /** Counts the live nodes. Nodes that were removed from the configuration stay in the table, but don't count. */
-    private long live(RaftStatus status) {
+    private long live(RaftState state) {
         Set<String> live = replica.read(MembershipState::nodes).stream()
                 .filter(NodeRecord::live)
                 .map(NodeRecord::nodeId)
                 .collect(Collectors.toSet());
-        return status.state().peers().stream()
+        return state.peers().stream()
                 .filter(peer -> live.contains(PeerId.nodeId(peer.peerId())))
                 .count();
     }
 
     private int monitored(MembershipState state) {
-        return state.node(identity.self().nodeId()).map(NodeRecord::members).orElse(0);
+        return state.node(identity.nodeId()).map(NodeRecord::members).orElse(0);
     }
 
     private void stateGauge(
@@ -140,9 +130,8 @@ class NodeMetrics implements MeterBinder {
                 .register(registry);
     }
 
-    private void raftGauge(
-            MeterRegistry registry, String name, String description, ToDoubleFunction<RaftStatus> value) {
-        Gauge.builder(name, replica, from -> value.applyAsDouble(from.status()))
+    private void raftGauge(MeterRegistry registry, String name, String description, ToDoubleFunction<RaftState> value) {
+        Gauge.builder(name, replica, from -> value.applyAsDouble(from.status().state()))
                 .description(description)
                 .register(registry);
     }

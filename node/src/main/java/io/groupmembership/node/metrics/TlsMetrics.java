@@ -25,25 +25,17 @@ class TlsMetrics implements MeterBinder {
     }
 
     private static void bind(MeterRegistry registry, ReloadingTls reloading) {
-        Gauge.builder("gm.tls.certificate.expiry", reloading, TlsMetrics::expirySeconds)
+        Gauge.builder("gm.tls.certificate.expiry", reloading, from -> seconds(from.expiry()))
                 .description("When this node's certificate expires, since 1970")
                 .baseUnit("seconds")
                 .register(registry);
-        Gauge.builder("gm.tls.certificate.start", reloading, TlsMetrics::startSeconds)
+        Gauge.builder("gm.tls.certificate.start", reloading, from -> seconds(from.start()))
                 .description("When this node's certificate becomes valid, since 1970")
                 .baseUnit("seconds")
                 .register(registry);
         FunctionCounter.builder("gm.tls.reload.failures", reloading, ReloadingTls::failures)
                 .description("Failed attempts to load new certificates")
                 .register(registry);
-    }
-
-    private static double expirySeconds(ReloadingTls reloading) {
-        return seconds(reloading.expiry());
-    }
-
-    private static double startSeconds(ReloadingTls reloading) {
-        return seconds(reloading.start());
     }
 
     private static double seconds(Optional<Instant> time) {

@@ -3,7 +3,6 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
-import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.heartbeat.DatagramType;
@@ -25,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 final class AgentMember extends PingedMember implements AgentConnection.Owner {
     private static final long NEW_KEY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    private final LoopContext context;
     private final KeySelector keys;
     private final long memberHash;
     private final TransportSelector transport = new TransportSelector();
@@ -35,16 +33,8 @@ final class AgentMember extends PingedMember implements AgentConnection.Owner {
     /** The end of the last confirmed lease, until that has passed. */
     private long confirmedUntilNanos = Long.MAX_VALUE;
 
-    AgentMember(
-            MonitoredMember member,
-            GrantedLease lease,
-            long nowNanos,
-            long firstNanos,
-            ViewNumber group,
-            MonitorDriver driver,
-            LoopContext context) {
-        super(member, lease, nowNanos, firstNanos, group, MemberAddress.of(member, context.hosts(), nowNanos), driver);
-        this.context = context;
+    AgentMember(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos, MonitorDriver driver) {
+        super(member, lease, nowNanos, firstNanos, driver);
         this.newKeyNanos = nowNanos;
         this.keys = context.keys().of(member);
         this.memberHash =

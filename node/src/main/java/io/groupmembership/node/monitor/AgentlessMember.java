@@ -2,7 +2,6 @@ package io.groupmembership.node.monitor;
 
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.detection.MonitoredMember;
-import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.net.InetSocketAddress;
@@ -13,7 +12,6 @@ import java.util.List;
 final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
     private static final int RESULT_CHARACTERS = 60;
 
-    private final LoopContext context;
     private final ProbeTarget probeTarget;
     private long acks;
     /** The failures of the last ping, one for each address of the host; empty if it was answered. */
@@ -21,16 +19,8 @@ final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
 
     private boolean allTried;
 
-    AgentlessMember(
-            MonitoredMember member,
-            GrantedLease lease,
-            long nowNanos,
-            long firstNanos,
-            ViewNumber group,
-            MonitorDriver driver,
-            LoopContext context) {
-        super(member, lease, nowNanos, firstNanos, group, MemberAddress.of(member, context.hosts(), nowNanos), driver);
-        this.context = context;
+    AgentlessMember(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos, MonitorDriver driver) {
+        super(member, lease, nowNanos, firstNanos, driver);
         this.probeTarget = new ProbeTarget(address, member, this);
     }
 
@@ -84,9 +74,7 @@ final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
         List<Evidence.Probe> probes = new ArrayList<>(evidence.probes());
         for (String result : failures) {
             probes.add(new Evidence.Probe(
-                    nodeId,
-                    member().mode().word(),
-                    result.length() <= RESULT_CHARACTERS ? result : result.substring(0, RESULT_CHARACTERS)));
+                    nodeId, member().mode().word(), result.substring(0, Math.min(result.length(), RESULT_CHARACTERS))));
         }
         return new Evidence(evidence.lastAckMillisAgo(), probes, evidence.monitorHealth());
     }

@@ -9,6 +9,7 @@ import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.protocol.heartbeat.Datagram;
+import io.groupmembership.protocol.heartbeat.DatagramSeal;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -175,8 +176,17 @@ public final class HeartbeatDetector implements FailureDetector {
         agentlessProber =
                 new AgentlessProber(selector, tuning.maxProbeConnections(), clock, counters, settings.networks());
         ViewNumbers groups = new ViewNumbers();
-        LoopContext context =
-                new LoopContext(clock, udp, agentConnections, agentlessProber, hosts, counters, settings.keys());
+        LoopContext context = new LoopContext(
+                clock,
+                udp,
+                agentConnections,
+                agentlessProber,
+                hosts,
+                counters,
+                settings.keys(),
+                new Datagram(),
+                new Datagram(),
+                new DatagramSeal());
         driver = new MonitorDriver(
                 context,
                 groups,
@@ -499,13 +509,28 @@ public final class HeartbeatDetector implements FailureDetector {
     }
 
     private MonitorStats collectStats(boolean running) {
-        return counters.stats(
+        return new MonitorStats(
                 driver.size(),
                 driver.carriedByTcp(),
                 agentConnections.openCount(),
+                counters.pingsSent,
+                counters.acks,
+                counters.misses,
+                counters.reports,
+                counters.malformed,
+                counters.strayAcks,
+                counters.forged,
+                counters.confirmations,
+                counters.probesSent,
+                counters.lateTicks,
+                counters.unsent,
+                counters.sendFailures,
                 agentlessProber.openCount(),
                 agentlessProber.waitingCount(),
                 hosts.failures(),
+                counters.loopFailures,
+                counters.maxLagMillis(),
+                counters.lapsedLeases,
                 driver.monitor().isLeaseHeld(clock.getAsLong()),
                 !driver.monitor().isLeaseHeld(clock.getAsLong() + HALF_LEASE_NANOS),
                 running);

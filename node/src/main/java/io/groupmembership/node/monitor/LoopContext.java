@@ -27,27 +27,6 @@ record LoopContext(
         Datagram out,
         Datagram in,
         DatagramSeal signer) {
-    LoopContext(
-            LongSupplier clock,
-            UdpSocket udp,
-            AgentConnections agentConnections,
-            AgentlessProber agentlessProber,
-            HostResolver hosts,
-            LoopCounters counters,
-            MemberKeyProvider keys) {
-        this(
-                clock,
-                udp,
-                agentConnections,
-                agentlessProber,
-                hosts,
-                counters,
-                keys,
-                new Datagram(),
-                new Datagram(),
-                new DatagramSeal());
-    }
-
     long nowNanos() {
         return clock.getAsLong();
     }

@@ -13,6 +13,7 @@ final class LoopCounters {
     private static final long WINDOW_NANOS = Duration.ofSeconds(WINDOW_SECONDS).toNanos();
 
     long pingsSent;
+    long acks;
     long misses;
     long reports;
     long malformed;
@@ -26,7 +27,6 @@ final class LoopCounters {
     long sendFailures;
     long loopFailures;
 
-    private long acks;
     private long windowStartNanos;
     private long windowAcks;
     private long windowLagNanos;
@@ -59,7 +59,7 @@ final class LoopCounters {
         windowLagNanos = Math.max(windowLagNanos, lagNanos);
     }
 
-    private long maxLagMillis() {
+    long maxLagMillis() {
         return TimeUnit.NANOSECONDS.toMillis(Math.max(windowLagNanos, previousLagNanos));
     }
 
@@ -67,42 +67,5 @@ final class LoopCounters {
     Map<String, Long> health(int monitored) {
         return Map.of(
                 "loopLagMillis", maxLagMillis(), "membersMonitored", (long) monitored, "acksLastWindow", previousAcks);
-    }
-
-    MonitorStats stats(
-            int monitored,
-            int carriedByTcp,
-            int agentConnections,
-            int openConnections,
-            int waitingConnections,
-            long lookupFailures,
-            boolean holdsLease,
-            boolean isRenewalLate,
-            boolean runs) {
-        return new MonitorStats(
-                monitored,
-                carriedByTcp,
-                agentConnections,
-                pingsSent,
-                acks,
-                misses,
-                reports,
-                malformed,
-                strayAcks,
-                forged,
-                confirmations,
-                probesSent,
-                lateTicks,
-                unsent,
-                sendFailures,
-                openConnections,
-                waitingConnections,
-                lookupFailures,
-                loopFailures,
-                maxLagMillis(),
-                lapsedLeases,
-                holdsLease,
-                isRenewalLate,
-                runs);
     }
 }

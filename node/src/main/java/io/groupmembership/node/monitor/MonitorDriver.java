@@ -10,7 +10,6 @@ import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.peers.PeerMessage;
-import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,23 +35,35 @@ final class MonitorDriver implements MonitorActions {
 
     final LastChangeIndex lastChanges = new LastChangeIndex();
 
-    private final LoopContext context;
+    final LoopContext context;
     private final LongSupplier clock;
-    private final HostResolver hosts;
     private final LoopCounters counters;
-    private final ViewNumbers groups;
+    final ViewNumbers groups;
     private final TimerQueue timers;
     private final String nodeId;
     private final NodeMonitor monitor;
-    private List<Command.Removal> suspected = new ArrayList<>();
-    private List<PeerMessage.SeatReport> seatReports = new ArrayList<>();
-    private List<Command.Assignment> assignments = new ArrayList<>();
-    private List<Command.SeatMove> seatMoves = new ArrayList<>();
-    private List<PeerMessage.ProbeRequest> questions = new ArrayList<>();
+    private final ReportBuffer<Command.Removal> suspected = new ReportBuffer<>();
+    private final ReportBuffer<PeerMessage.SeatReport> seatReports = new ReportBuffer<>();
+    private final ReportBuffer<Command.Assignment> assignments = new ReportBuffer<>();
+    private final ReportBuffer<Command.SeatMove> seatMoves = new ReportBuffer<>();
+    private final ReportBuffer<PeerMessage.ProbeRequest> probeRequests = new ReportBuffer<>();
     private final Map<PeerMessage.ProbeRequest, Availability> disconnected = new HashMap<>();
     private boolean unreadAcks;
     private int carriedByTcp;
     private int notices;
+
+    /** Collects reports of one kind until they are sent together. */
+    private static final class ReportBuffer<T> {
+        List<T> items = new ArrayList<>();
+
+        void flush(Consumer<List<T>> receiver) {
+            if (!items.isEmpty()) {
+                List<T> batch = items;
+                items = new ArrayList<>();
+                receiver.accept(batch);
+            }
+        }
+    }
 
     /** Creates the rules that make the decisions. */
     interface MonitorFactory {
@@ -61,7 +73,6 @@ final class MonitorDriver implements MonitorActions {
     MonitorDriver(LoopContext context, ViewNumbers groups, TimerQueue timers, String nodeId, MonitorFactory rules) {
         this.context = context;
         this.clock = context.clock();
-        this.hosts = context.hosts();
         this.counters = context.counters();
         this.groups = groups;
         this.timers = timers;
@@ -92,10 +103,9 @@ final class MonitorDriver implements MonitorActions {
 
     @Override
     public MemberMonitor createMonitor(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos) {
-        ViewNumber group = groups.acquire(member);
         return switch (member.mode()) {
-            case UDP -> new AgentMember(member, lease, nowNanos, firstNanos, group, this, context);
-            case TCP, HTTP -> new AgentlessMember(member, lease, nowNanos, firstNanos, group, this, context);
+            case UDP -> new AgentMember(member, lease, nowNanos, firstNanos, this);
+            case TCP, HTTP -> new AgentlessMember(member, lease, nowNanos, firstNanos, this);
         };
     }
 
@@ -105,7 +115,7 @@ final class MonitorDriver implements MonitorActions {
         timers.cancel(member.timer);
         member.close();
         carriedByTcp -= member.usesTcp() ? 1 : 0;
-        hosts.release(member.address.host());
+        context.hosts().release(member.address.host());
         groups.release(member.group);
     }
 
@@ -114,7 +124,7 @@ final class MonitorDriver implements MonitorActions {
         return (PingedMember) monitored;
     }
 
-    // ---- turns and acks
+    // ---- timers and acks
 
     /** Handles a member whose timer has fired, and returns its next deadline. */
     long onTimer(PingedMember member, long nowNanos) {
@@ -124,8 +134,8 @@ final class MonitorDriver implements MonitorActions {
             counters.lateTicks++;
         }
         monitor.tick(member, nowNanos, unreadAcks);
-        if (member instanceof AgentMember leased) {
-            leased.countLapsedLease(nowNanos);
+        if (member instanceof AgentMember agent) {
+            agent.countLapsedLease(nowNanos);
         }
         return member.dueNanos();
     }
@@ -192,12 +202,12 @@ final class MonitorDriver implements MonitorActions {
     @Override
     public void onRoundMissed(MemberMonitor monitored) {
         counters.misses++;
-        hosts.refresh(pinged(monitored).address.host(), clock.getAsLong());
+        context.hosts().refresh(pinged(monitored).address.host(), clock.getAsLong());
     }
 
     @Override
     public void requestPeerProbes(MemberMonitor monitored) {
-        questions.add(NodeMonitor.probeRequest(monitored));
+        probeRequests.items.add(NodeMonitor.probeRequest(monitored));
     }
 
     @Override
@@ -208,14 +218,14 @@ final class MonitorDriver implements MonitorActions {
     @Override
     public void suspect(MemberMonitor monitored, LeaveReason reason) {
         counters.reports++;
-        suspected.add(NodeMonitor.removal(monitored, evidence(monitored)));
+        suspected.items.add(NodeMonitor.removal(monitored, evidence(monitored)));
     }
 
     @Override
     public void report(MemberMonitor monitored, PeerMessage.SeatState state) {
         boolean onlyMissing = state == PeerMessage.SeatState.MISSING;
         counters.reports += onlyMissing ? 0 : 1;
-        seatReports.add(new PeerMessage.SeatReport(
+        seatReports.items.add(new PeerMessage.SeatReport(
                 monitored.seat(),
                 state,
                 NodeMonitor.removal(monitored, onlyMissing ? Evidence.NONE : evidence(monitored))));
@@ -229,11 +239,11 @@ final class MonitorDriver implements MonitorActions {
     @Override
     public void assign(MemberMonitor monitored, String to) {
         if (monitored.isOneOfThree()) {
-            seatMoves.add(NodeMonitor.seatMove(monitored, to));
+            seatMoves.items.add(NodeMonitor.seatMove(monitored, to));
             return;
         }
         MonitoredMember member = monitored.member();
-        assignments.add(new Command.Assignment(
+        assignments.items.add(new Command.Assignment(
                 member.group(), member.memberId(), member.incarnation(), monitored.epoch(), to, true));
     }
 
@@ -246,38 +256,18 @@ final class MonitorDriver implements MonitorActions {
 
     /** Sends the reports of seats, which must not wait for others. */
     void flushSeatReports(MonitorListener listener) {
-        if (!seatReports.isEmpty()) {
-            List<PeerMessage.SeatReport> batch = seatReports;
-            seatReports = new ArrayList<>();
-            listener.onSeatReports(batch);
-        }
+        seatReports.flush(listener::onSeatReports);
     }
 
     /** Sends the other collected reports, and clears them. */
     void flushReports(MonitorListener listener) {
-        if (!suspected.isEmpty()) {
-            List<Command.Removal> batch = suspected;
-            suspected = new ArrayList<>();
-            listener.onSuspected(batch);
-        }
-        if (!assignments.isEmpty()) {
-            List<Command.Assignment> batch = assignments;
-            assignments = new ArrayList<>();
-            listener.reassign(batch);
-        }
-        if (!seatMoves.isEmpty()) {
-            List<Command.SeatMove> batch = seatMoves;
-            seatMoves = new ArrayList<>();
-            listener.moveSeats(batch);
-        }
+        suspected.flush(listener::onSuspected);
+        assignments.flush(listener::reassign);
+        seatMoves.flush(listener::moveSeats);
         if (!disconnected.isEmpty()) {
             listener.onDisconnected(Map.copyOf(disconnected));
             disconnected.clear();
         }
-        if (!questions.isEmpty()) {
-            List<PeerMessage.ProbeRequest> batch = questions;
-            questions = new ArrayList<>();
-            listener.requestProbes(batch);
-        }
+        probeRequests.flush(listener::requestProbes);
     }
 }

@@ -16,6 +16,7 @@ abstract sealed class PingedMember extends MemberMonitor permits AgentMember, Ag
     private static final long MIN_ROUTINE_PART_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     final MonitorDriver driver;
+    final LoopContext context;
     final ViewNumber group;
     final MemberAddress address;
     final Timer timer = new Timer() {
@@ -38,18 +39,13 @@ abstract sealed class PingedMember extends MemberMonitor permits AgentMember, Ag
         }
     };
 
-    PingedMember(
-            MonitoredMember member,
-            GrantedLease lease,
-            long nowNanos,
-            long firstNanos,
-            ViewNumber group,
-            MemberAddress address,
-            MonitorDriver driver) {
+    PingedMember(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos, MonitorDriver driver) {
+
         super(member, lease, nowNanos, firstNanos);
         this.driver = driver;
-        this.group = group;
-        this.address = address;
+        this.context = driver.context;
+        this.group = driver.groups.acquire(member);
+        this.address = MemberAddress.of(member, context.hosts(), nowNanos);
     }
 
     /** Sends a ping. If that is not possible now, {@link #onSendFailed} reports it. */

@@ -7,6 +7,7 @@ import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.protocol.api.RaftState;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +45,7 @@ public final class DivisionStatus {
                 identity.cluster().clusterId(),
                 identity.cluster().name(),
                 identity.recoveryEpoch(),
-                identity.self().nodeId(),
+                identity.nodeId(),
                 RaftPeers.peer(RaftPeers.peer(identity.self())),
                 "starting");
         return new RaftStatus(state, Optional.empty(), false);
@@ -66,7 +67,7 @@ public final class DivisionStatus {
         RaftState state = new RaftState(
                 identity.cluster().clusterId(),
                 identity.recoveryEpoch(),
-                identity.self().nodeId(),
+                identity.nodeId(),
                 identity.self().peerId(),
                 info.isAlive() ? info.getCurrentRole().name().toLowerCase(Locale.ROOT) : "closed",
                 info.getCurrentTerm(),
@@ -130,8 +131,7 @@ public final class DivisionStatus {
         return peers == null
                 ? List.of()
                 : peers.stream()
-                        .sorted((a, b) ->
-                                a.getId().toString().compareTo(b.getId().toString()))
+                        .sorted(Comparator.comparing(peer -> peer.getId().toString()))
                         .map(RaftPeers::peer)
                         .toList();
     }

@@ -34,7 +34,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -75,7 +74,6 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final StateHolder holder;
     private final Supplier<FormatSupport> formats;
     private final Callbacks callbacks;
-    private final LongSupplier clockMillis;
     private final SnapshotStorage storage = new SnapshotStorage();
     private final long logBytes;
     private final Snapshotter snapshotter;
@@ -111,10 +109,9 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             long snapshotEntries,
             StateHolder holder,
             Supplier<FormatSupport> formats,
-            Callbacks callbacks,
-            LongSupplier clockMillis) {
+            Callbacks callbacks) {
         this.clusterId = identity.clusterId();
-        this.nodeId = identity.self().nodeId();
+        this.nodeId = identity.nodeId();
         this.logBytes = RaftSettings.logBytes(identity.dataDirectory());
         this.snapshotter = new Snapshotter(
                 holder,
@@ -124,7 +121,6 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         this.holder = holder;
         this.formats = formats;
         this.callbacks = callbacks;
-        this.clockMillis = clockMillis;
     }
 
     @Override
@@ -199,7 +195,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     /** Runs on the leader: decodes the batch and adds the leader's stamp. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        ByteString stamped = ByteString.copyFrom(EntryCodec.stamp(nodeId, clockMillis.getAsLong()))
+        ByteString stamped = ByteString.copyFrom(EntryCodec.stamp(nodeId, System.currentTimeMillis()))
                 .concat(request.getMessage().getContent());
         TransactionContext.Builder transaction = TransactionContext.newBuilder()
                 .setStateMachine(this)

@@ -160,7 +160,7 @@ public final class RaftNode implements Replica {
                 () -> requireStarted().commit.barrier());
         this.holder = new StateHolder(new MembershipState(identity.clusterId()));
         this.budget = new StateBudget(
-                identity.self().nodeId(), NodeCapacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
+                identity.nodeId(), NodeCapacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
         this.groupId = RaftGroupId.valueOf(identity.groupId());
         this.peerId = RaftPeerId.valueOf(identity.self().peerId());
         this.divisionStatus = new DivisionStatus(identity);
@@ -189,10 +189,8 @@ public final class RaftNode implements Replica {
             Optional<String> takenPort = RaftStartFailure.portInUse(e, identity.self());
             processExit.exit(
                     takenPort.isPresent() ? ProcessExit.EXIT_CONFIGURATION : ProcessExit.EXIT_STORAGE,
-                    takenPort.orElseGet(() -> RaftStartFailure.explain(
-                            e,
-                            RaftSettings.storageDirectory(identity),
-                            identity.self().nodeId())));
+                    takenPort.orElseGet(() ->
+                            RaftStartFailure.explain(e, RaftSettings.storageDirectory(identity), identity.nodeId())));
         }
     }
 
@@ -224,8 +222,7 @@ public final class RaftNode implements Replica {
                         settings.snapshotEntries(),
                         holder,
                         formatHold::reported,
-                        new StateMachineCallbacks(),
-                        System::currentTimeMillis))
+                        new StateMachineCallbacks()))
                 .build();
         server.start();
         // a loaded snapshot may already be in this epoch
@@ -293,7 +290,7 @@ public final class RaftNode implements Replica {
             processExit.exit(
                     ProcessExit.EXIT_STORAGE,
                     missing + ", so this node can't keep what it acknowledges. "
-                            + RaftVolume.advice(identity.self().nodeId()));
+                            + RaftVolume.advice(identity.nodeId()));
             return;
         }
         stopping = true;

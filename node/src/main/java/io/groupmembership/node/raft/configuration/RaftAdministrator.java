@@ -84,10 +84,8 @@ public final class RaftAdministrator implements RaftAdministration {
                 .orElseGet(() -> checkNewPeers(before, wanted)
                         .thenCompose(
                                 _ -> runSteps(server, division, wanted, System.nanoTime() + CHANGE_TIMEOUT.toNanos()))
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withPartialResult(
-                                BatchSender.causeOf(failure),
-                                before,
-                                raft.status().state()))));
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                withPartialResult(BatchSender.causeOf(failure), before))));
     }
 
     private CompletableFuture<Void> checkNewPeers(RaftState current, List<RaftState.Peer> wanted) {
@@ -130,7 +128,8 @@ public final class RaftAdministrator implements RaftAdministration {
      * Adds the new configuration to a refusal if some steps were made: otherwise a refusal means that nothing was
      * changed.
      */
-    private static Throwable withPartialResult(Throwable failure, RaftState before, RaftState after) {
+    private Throwable withPartialResult(Throwable failure, RaftState before) {
+        RaftState after = raft.status().state();
         return failure instanceof RefusedException && !after.peers().equals(before.peers())
                 ? new RefusedException(failure.getMessage() + "; the configuration is now "
                         + after.peers().stream().map(RaftState.Peer::peerId).toList())

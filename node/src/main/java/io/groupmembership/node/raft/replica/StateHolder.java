@@ -76,9 +76,7 @@ public final class StateHolder {
             lock.writeLock().unlock();
         }
         listeners.forEach(events::replayTo);
-        for (StateListener listener : listeners) {
-            listener.onApplied(logIndex);
-        }
+        listeners.forEach(listener -> listener.onApplied(logIndex));
         advanceAppliedIndex(logIndex);
         return results;
     }
@@ -108,9 +106,7 @@ public final class StateHolder {
         } finally {
             lock.writeLock().unlock();
         }
-        for (StateListener listener : listeners) {
-            listener.onStateReplaced(loaded);
-        }
+        listeners.forEach(listener -> listener.onStateReplaced(loaded));
         advanceAppliedIndex(logIndex);
     }
 

@@ -121,8 +121,7 @@ final class AddressMigration {
         long lastIndex = stored.lastIndex();
         if (copied && stored.state().memberCount() > 0) {
             lastIndex++;
-            CopiedVolume.removeMembers(
-                    stored.state(), lastIndex, identity.self().nodeId(), System.currentTimeMillis());
+            CopiedVolume.removeMembers(stored.state(), lastIndex, identity.nodeId(), System.currentTimeMillis());
         }
         if (lastIndex >= 0) {
             SnapshotFile.write(group.resolve("sm"), stored.lastTerm(), lastIndex, stored.state());

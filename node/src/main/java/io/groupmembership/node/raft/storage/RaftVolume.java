@@ -63,14 +63,14 @@ public final class RaftVolume {
         before.ifPresent(this::refuseOtherPeer);
         last = before.orElse(last);
         if (Files.exists(current.resolve(VoteFile.NAME))) {
-            List<LogSegment> log = new VolumeCheck(identity.self().nodeId(), group, last).run();
+            List<LogSegment> log = new VolumeCheck(identity.nodeId(), group, last).run();
             new AddressMigration(identity, group).migrateOrWarn(log);
             // a new address changes the watermark
             last = readWatermark().orElse(last);
         } else if (Files.exists(started) || last.index() >= 0 || last.term() > 0) {
             throw new InvalidSetupException("the Raft log of this node is gone: " + current.resolve(VoteFile.NAME)
                     + " does not exist, although the node had started before. Restore the data directory. "
-                    + advice(identity.self().nodeId()));
+                    + advice(identity.nodeId()));
         }
         if (!watermarkFile.exists()) {
             watermarkFile.create(last);
@@ -97,8 +97,8 @@ public final class RaftVolume {
     }
 
     private DamagedDataException unverifiable(String what) {
-        return new DamagedDataException(what + ": the log may be incomplete, and that can't be checked. "
-                + advice(identity.self().nodeId()));
+        return new DamagedDataException(
+                what + ": the log may be incomplete, and that can't be checked. " + advice(identity.nodeId()));
     }
 
     private void refuseOtherPeer(Watermark before) {

@@ -8,10 +8,12 @@ import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -128,12 +130,7 @@ record SnapshotFile(Path file, long term, long index) {
      */
     private static MD5Hash digestOf(Path file) throws IOException {
         MessageDigest md5 = MD5FileUtil.newMD5();
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] buffer = new byte[1 << 16];
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                md5.update(buffer, 0, read);
-            }
-        }
+        Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), md5));
         return MD5Hash.newInstance(md5.digest());
     }
 

@@ -10,9 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +61,7 @@ final class VolumeCheck {
      */
     List<LogSegment> run() throws IOException {
         VoteFile vote = checkVote();
-        deleteTree(temporary);
+        FileUtils.deleteFully(temporary);
         finishInstallation();
         SnapshotFile.deleteLeftovers(snapshots);
         List<LogSegment> log = LogSegment.readAll(current, _ -> {});
@@ -122,7 +122,7 @@ final class VolumeCheck {
         try (DirectoryStream<Path> aside = Files.newDirectoryStream(snapshots.resolveSibling("."), "sm.tmp*")) {
             for (Path old : aside) {
                 if (Files.exists(snapshots)) {
-                    deleteTree(old);
+                    FileUtils.deleteFully(old);
                 } else {
                     Files.move(old, snapshots);
                 }
@@ -249,15 +249,5 @@ final class VolumeCheck {
             channel.force(true);
         }
         DurableFile.sync(last.file().resolveSibling("."));
-    }
-
-    private static void deleteTree(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            try (var files = Files.walk(tree)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
     }
 }

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -47,14 +49,9 @@ final class WatermarkFile {
         if (bytes.length != SLOTS * SLOT_BYTES) {
             return Optional.empty();
         }
-        return newer(readSlot(bytes, 0), readSlot(bytes, 1));
-    }
-
-    private static Optional<Watermark> newer(Optional<Watermark> one, Optional<Watermark> other) {
-        if (one.isEmpty() || other.isEmpty()) {
-            return one.or(() -> other);
-        }
-        return one.get().sequence() > other.get().sequence() ? one : other;
+        return Stream.of(readSlot(bytes, 1), readSlot(bytes, 0))
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(Watermark::sequence));
     }
 
     /** Creates or replaces the file; durable when this returns. */
