@@ -22,7 +22,7 @@ record CrowdProcess(Process process) {
     static List<String> agentsOf(Path home, int members, String... arguments) {
         Path agent = BuildHome.agentJar(home);
         // the load tool calls the agent's internal classes, so the agents of 0.3.0 need one that knows their old names
-        Path loadTool = home.equals(BuildHome.PATH) ? home : BuildHome.ofRelease("160be291");
+        Path loadTool = home.equals(BuildHome.PATH) ? home : BuildHome.ofRelease("abf89149");
         // a heap that has to grow would pause all agents for seconds
         int megabytes = 1_024 + members / 12;
         return Stream.concat(
