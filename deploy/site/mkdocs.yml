@@ -58,12 +58,12 @@ nav:
       - A cluster on Kubernetes: docs/kubernetes-cluster.md
       - Scaling: docs/scaling.md
       - A cluster on machines: docs/operations.md
-      - Sizing: docs/limits.md
-      - Monitoring: docs/monitoring.md
+      - Limits and sizing: docs/limits.md
+      - Monitoring and logs: docs/monitoring.md
       - Alerts: docs/alerts.md
       - Backup: docs/backup.md
       - Recovery: docs/recovery.md
-      - Upgrades: docs/upgrades.md
+      - Upgrades and rollbacks: docs/upgrades.md
       - Older releases: docs/older-releases.md
   - Secure:
       - Security: docs/security.md
@@ -78,7 +78,7 @@ nav:
       - Agent options: docs/reference/agent-options.md
       - Annotations: docs/reference/annotations.md
       - Custom resources: docs/reference/resources.md
-      - The HTTP API: docs/api.md
+      - The HTTP API and key-value store: docs/api.md
       - HTTP operations: docs/reference/http.md
       - GM node settings: docs/reference/node-settings.md
       - Operator settings: docs/reference/operator-settings.md

@@ -1,4 +1,4 @@
-# promtool test rules: each alert fires when it should, and stays quiet otherwise. AlertsIT runs it.
+# promtool test rules: each alert fires when it should, and stays quiet otherwise. PrometheusIT runs it.
 rule_files: [../../../../../../deploy/monitoring/alerts.yaml]
 evaluation_interval: 1m
 tests:
