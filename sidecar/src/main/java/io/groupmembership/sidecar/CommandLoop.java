@@ -64,7 +64,7 @@ record CommandLoop(
             CommandRun.Launcher launcher = ChildProcesses.start(
                     supervisor.map(one -> one.supervised(spec)).orElse(spec).with(instruction.variables()),
                     instruction.deadlines(),
-                    remark -> state.update(_ -> run.warn(remark)),
+                    warning -> state.update(_ -> run.warn(warning)),
                     status -> state.update(_ -> run.onStatus(status)));
             state.update(_ -> run.onStarted(launcher));
         } catch (ChildProcesses.DeadlinePassedException e) {

@@ -94,7 +94,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     private final SharedContext context;
-    private final LockedAgentState board;
+    private final LockedAgentState agentState;
     private final long memberHash;
     private final Thread thread;
 
@@ -102,19 +102,19 @@ final class BenchAgent implements MemberPool.Member {
     BenchAgent(SharedContext context, BenchGroup group, String memberId) {
         this.context = context;
         NodeList nodes = context.nodes.apply(memberId);
-        board = new LockedAgentState(
+        agentState = new LockedAgentState(
                 new BenchAgentSettings(group.name(), memberId, nodes.size()),
                 new RuleFactory(Machine.UNKNOWN, context.random),
                 context::onStateLine,
                 context,
                 BootClock.system());
         memberHash = MemberHash.of(BenchGroup.NAMESPACE, group.name(), memberId);
-        DatagramHandler answers = new DatagramHandler(memberHash, BootClock.system(), board);
+        DatagramHandler answers = new DatagramHandler(memberHash, BootClock.system(), agentState);
         context.heartbeats.add(memberHash, answers);
         AnnouncedAddresses addresses =
                 new AnnouncedAddresses("127.0.0.1:9", HeartbeatMode.UDP.word(), group.heartbeatAddress(), false);
         MemberPaths path = new MemberPaths(BenchGroup.NAMESPACE, group.name(), memberId);
-        LifecycleLoop membership = new LifecycleLoop(nodes, path, board, Map.of(), _ -> addresses, answers);
+        LifecycleLoop membership = new LifecycleLoop(nodes, path, agentState, Map.of(), _ -> addresses, answers);
         thread = Thread.ofVirtual().start(() -> {
             try {
                 context.warn(membership.run().message());
@@ -135,11 +135,11 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     boolean lacksLeaseOrStream() {
-        return !board.apply(BenchAgent::isServed);
+        return !agentState.apply(BenchAgent::isServed);
     }
 
     void sleepWhileIdle() {
-        board.sleepWhileIdle();
+        agentState.sleepWhileIdle();
     }
 
     void awaitLead() throws InterruptedException {
@@ -147,7 +147,8 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     private void await(String what, Predicate<AgentState> condition) throws InterruptedException {
-        if (board.await(agent -> Optional.of(agent).filter(condition).map(_ -> true), TIMEOUT)
+        if (agentState
+                .await(agent -> Optional.of(agent).filter(condition).map(_ -> true), TIMEOUT)
                 .isEmpty()) {
             throw new CliFailure(
                     ExitCode.ERROR,
@@ -157,7 +158,7 @@ final class BenchAgent implements MemberPool.Member {
 
     @Override
     public boolean lacksStream() {
-        return !board.apply(agent -> agent.lifecycle().isInformed());
+        return !agentState.apply(agent -> agent.lifecycle().isInformed());
     }
 
     @Override
@@ -166,7 +167,7 @@ final class BenchAgent implements MemberPool.Member {
     }
 
     void leave(Duration timeout) throws InterruptedException {
-        board.update(agent -> agent.lifecycle().stop(timeout));
+        agentState.update(agent -> agent.lifecycle().stop(timeout));
         boolean _ = thread.join(TIMEOUT);
         context.heartbeats.remove(memberHash);
     }

@@ -44,7 +44,7 @@ final class HeartbeatResponder implements AutoCloseable {
     /** The agents, by the hash of the member's name. */
     private final Map<Long, DatagramHandler> agents = new ConcurrentHashMap<>();
 
-    /** As in the agent, a first ping that has overtaken the answer to the join waits for it. */
+    /** The first pings that have overtaken the answer to the join. As in the agent, they wait for it. */
     private final Map<Long, Runnable> earlyPings = new ConcurrentHashMap<>();
 
     /** Listens on the address that leads to this node, because nodes refuse loopback from another machine. */

@@ -44,7 +44,10 @@ import picocli.CommandLine.Parameters;
             "kubectl must be allowed to read its Secrets, and to forward ports."
         })
 public final class RestoreCommand implements Callable<Integer> {
-    /** With later epochs, incarnations would exceed 2^53, which not every JSON reader can hold. */
+    /**
+     * The highest epoch of a restore. With later epochs, incarnations would exceed 2^53, which not every JSON reader
+     * can hold.
+     */
     private static final long MAX_RECOVERY_EPOCH = (1 << 13) - 1;
 
     private final Invocation invocation;

@@ -157,10 +157,10 @@ public record CertificateDirectory(Path path) {
     }
 
     /** Issues a new certificate, with a new key, for the same name, groups, hosts and uses. */
-    public Issued renew(Issued old, Optional<Duration> life, Instant now) throws IOException {
+    public Issued renew(Issued old, Optional<Duration> lifetime, Instant now) throws IOException {
         CertificateRequest request;
         try {
-            request = old.request(life.orElse(CertificateAuthority.lifeOf(old.certificate())));
+            request = old.request(lifetime.orElse(CertificateAuthority.lifetimeOf(old.certificate())));
         } catch (IllegalArgumentException e) {
             throw new CliFailure(ExitCode.ERROR, certificateFile(old.name()) + ": " + e.getMessage());
         }

@@ -42,7 +42,7 @@ final class CertsRenewCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationText.class,
             description = "Their lifetime (default: as before); with --new-ca, that of the new CA (default 3650d).")
-    private Optional<Duration> life = Optional.empty();
+    private Optional<Duration> lifetime = Optional.empty();
 
     @ArgGroup
     private AuthorityStep step = new AuthorityStep();
@@ -68,7 +68,7 @@ final class CertsRenewCommand implements Callable<Integer> {
         if (step.append) {
             X509Certificate newest = set.appendAuthority(
                     CertificateOptions.AUTHORITY_NAME,
-                    life.orElse(CertificateOptions.AUTHORITY_LIFETIME),
+                    lifetime.orElse(CertificateOptions.AUTHORITY_LIFETIME),
                     Instant.now());
             print("the new CA is valid until "
                     + CertificateOptions.until(newest)
@@ -92,7 +92,7 @@ final class CertsRenewCommand implements Callable<Integer> {
         }
         List<CertificateDirectory.Issued> renewed = new ArrayList<>();
         for (CertificateDirectory.Issued each : names.isEmpty() ? set.issued() : old) {
-            renewed.add(set.renew(each, life, Instant.now()));
+            renewed.add(set.renew(each, lifetime, Instant.now()));
         }
         options.show(
                 invocation,

@@ -170,7 +170,7 @@ final class Zone {
                 : new AAAARecord(name, DClass.IN, ttlSeconds, address);
     }
 
-    /** Empty if a member's host name is too long for DNS. */
+    /** Parses a DNS name. Returns empty if a member's host name is too long for DNS. */
     private static Optional<Name> name(String text, Name origin) {
         try {
             return Optional.of(Name.fromString(text, origin));

@@ -119,7 +119,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 + " heartbeats: if it stays silent, it will be removed";
     }
 
-    /** Empty if the group does not exist, or if this caller may not read it. */
+    /** Fetches the group's view. Returns empty if the group does not exist, or if this caller may not read it. */
     private Optional<View> view(ApiClient client) {
         Answer answer = client.send(Request.get(ApiPath.group(namespace.namespace(), group)));
         return answer.status() == 200 ? Optional.of(Json.read(answer.body(), View.class)) : Optional.empty();

@@ -63,7 +63,7 @@ public final class LeaveCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
-    /** A kept member that was out of its group has no incarnation, and leaves no view. */
+    /** The output for a kept member that was out of its group. It has no incarnation, and no view changes. */
     record NoLongerKept(String namespace, String group, String memberId) {}
 
     @Override

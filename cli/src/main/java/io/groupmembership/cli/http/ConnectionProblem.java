@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 public record ConnectionProblem(CliFailure.Kind kind, String message) {
     private static final int MAX_CAUSE_DEPTH = 10;
 
-    /** Empty if the server may just not be running. */
+    /** Diagnoses a failed connection. Returns empty if the server may just not be running. */
     static Optional<ConnectionProblem> of(URI server, Optional<TlsFiles> files, IOException failure) {
         boolean expired = false;
         Throwable cause = failure;

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
                     + "GroupMembershipCluster. Elsewhere, use --admin and --destroyed."
         })
 public final class RecoverCommand implements Callable<Integer> {
-    /** The more up-to-date log has everything that the other one has. */
+    /** Orders nodes by how up to date their logs are. The more up-to-date log has everything that the other one has. */
     private static final Comparator<Node> BY_LOG = Comparator.<Node>comparingLong(
                     node -> node.survivor().lastLogTerm())
             .thenComparingLong(node -> node.survivor().lastLogIndex());
@@ -144,8 +144,8 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--admin: is required with " + (destroyed.isEmpty() ? "TLS options" : "--destroyed"));
         }
-        ClusterPoller watch = new ClusterPoller(kubernetes.kubectl(invocation), clusterName(), this::printProgress);
-        ClusterObject seen = watch.fetch();
+        ClusterPoller poller = new ClusterPoller(kubernetes.kubectl(invocation), clusterName(), this::printProgress);
+        ClusterObject seen = poller.fetch();
         List<Node> nodes = seen.status().nodes();
         Node best = nodes.stream()
                 .max(BY_LOG)
@@ -163,7 +163,7 @@ public final class RecoverCommand implements Callable<Integer> {
             confirm(seen.name() + " from " + chosen.nodeId()
                     + (BY_LOG.compare(chosen, best) < 0 ? "" : ", whose log is the most up to date"));
         }
-        ClusterObject recovered = new ForcedRecovery(watch).run(seen, chosen.nodeId(), timeout);
+        ClusterObject recovered = new ForcedRecovery(poller).run(seen, chosen.nodeId(), timeout);
         return new Recovered(
                 seen.name(),
                 chosen.nodeId(),

@@ -10,7 +10,7 @@ import io.groupmembership.protocol.cluster.NodePorts;
  * @param httpPort the first of its ports; each of the others is 10 above the previous one
  * @param founder whether the cluster file names its peer; {@code gm nodes} forms and admits the others
  * @param replaces the peerId that this node replaces; empty if none
- * @param life increase it to make {@code gm up} restart the node
+ * @param life a generation number; increase it to make {@code gm up} restart the node
  */
 public record LocalNode(
         String nodeId, String host, int httpPort, boolean founder, int life, String replaces, State state) {

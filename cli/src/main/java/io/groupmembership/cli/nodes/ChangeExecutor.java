@@ -136,14 +136,14 @@ final class ChangeExecutor {
                 return form(node, seen);
             }
             case ChangeStep.Configure configure -> {
-                Optional<Answer> answer = api.configure(seen.leaderAt(), configure.request(), left);
+                Optional<Answer> answer = api.configure(seen.leaderUrl(), configure.request(), left);
                 return accepted(configure.what(), answer, unanswered(configure, seen), seen);
             }
             case ChangeStep.MoveLeadership(String to) -> {
                 return accepted(
                         "move leadership from " + seen.observation().leader().nodeId() + " to " + to,
-                        api.moveLeadership(seen.leaderAt(), to),
-                        noAnswer(seen.leaderAt()),
+                        api.moveLeadership(seen.leaderUrl(), to),
+                        noAnswer(seen.leaderUrl()),
                         seen);
             }
             case ChangeStep.Wait(String what) -> {
@@ -159,7 +159,7 @@ final class ChangeExecutor {
 
     private boolean form(RaftState node, ChangeObserver.Result seen) throws IOException {
         RaftState leader = seen.observation().leader();
-        URI at = seen.candidateAt().orElseThrow();
+        URI at = seen.candidateUrl().orElseThrow();
         FormRequest request = new FormRequest(
                 node.peerId(),
                 leader.clusterId(),
@@ -189,7 +189,7 @@ final class ChangeExecutor {
                 .findFirst()
                 .map(peer -> seen.observation().leader().nodeId() + " waits for it at " + peer.address() + " and "
                         + peer.clientAddress())
-                .orElse(noAnswer(seen.leaderAt()));
+                .orElse(noAnswer(seen.leaderUrl()));
     }
 
     /** @param unanswered the reason to give if there is no answer */

@@ -24,19 +24,19 @@ final class ChangeObserver {
     private final AdminApi api;
     private final NodeHosting hosting;
     private final String nodeId;
-    private final Optional<HostPort> at;
+    private final Optional<HostPort> joiningAdmin;
     private List<String> silentLinks = List.of();
 
-    /** @param at the admin port of the joining node, if given */
-    ChangeObserver(AdminApi api, NodeHosting hosting, String nodeId, Optional<HostPort> at) {
+    /** @param joiningAdmin the admin port of the joining node, if given */
+    ChangeObserver(AdminApi api, NodeHosting hosting, String nodeId, Optional<HostPort> joiningAdmin) {
         this.api = api;
         this.hosting = hosting;
         this.nodeId = nodeId;
-        this.at = at;
+        this.joiningAdmin = joiningAdmin;
     }
 
     /** What was observed, and the admin ports of the leader and the joining node. */
-    record Result(Observation observation, URI leaderAt, Optional<URI> candidateAt) {}
+    record Result(Observation observation, URI leaderUrl, Optional<URI> candidateUrl) {}
 
     /**
      * Fetches the state of all nodes. Returns empty if no node leads at the moment.
@@ -68,7 +68,7 @@ final class ChangeObserver {
                 .max(Comparator.comparingLong(answer -> answer.getValue().term()));
         return leader.isEmpty()
                 ? Optional.empty()
-                : Optional.of(seen(leader.get().getKey(), leader.get().getValue(), answers));
+                : Optional.of(toResult(leader.get().getKey(), leader.get().getValue(), answers));
     }
 
     /** Which nodes got no answer from which addresses, in the last observation. */
@@ -93,20 +93,22 @@ final class ChangeObserver {
         }
     }
 
-    private Result seen(URI leaderAt, RaftState leader, Map<URI, RaftState> answers) throws IOException {
+    private Result toResult(URI leaderUrl, RaftState leader, Map<URI, RaftState> answers) throws IOException {
         Map<String, RaftState> states = new HashMap<>();
         answers.values().forEach(state -> states.put(state.peerId(), state));
-        Optional<Observation.LocalState> localState = at.isPresent() ? Optional.empty() : hosting.localState(nodeId);
-        Optional<URI> candidateAt = candidateAt(leader, localState);
-        Optional<RaftState> candidate = candidateAt.flatMap(
+        Optional<Observation.LocalState> localState =
+                joiningAdmin.isPresent() ? Optional.empty() : hosting.localState(nodeId);
+        Optional<URI> candidateUrl = candidateUrl(leader, localState);
+        Optional<RaftState> candidate = candidateUrl.flatMap(
                 node -> Optional.ofNullable(answers.get(node)).or(() -> api.state(node)));
         Observation observation = new Observation(
-                leader, states, candidate, candidateAt.map(URI::getAuthority).orElse("its admin port"), localState);
-        return new Result(observation, leaderAt, candidateAt);
+                leader, states, candidate, candidateUrl.map(URI::getAuthority).orElse("its admin port"), localState);
+        return new Result(observation, leaderUrl, candidateUrl);
     }
 
-    private Optional<URI> candidateAt(RaftState leader, Optional<Observation.LocalState> localState) {
-        return at.or(() -> localState.flatMap(Observation.LocalState::listed).map(LocalNode::admin))
+    private Optional<URI> candidateUrl(RaftState leader, Optional<Observation.LocalState> localState) {
+        return joiningAdmin
+                .or(() -> localState.flatMap(Observation.LocalState::listed).map(LocalNode::admin))
                 .or(() -> leader.peers().stream()
                         .filter(peer -> PeerId.nodeId(peer.peerId()).equals(nodeId))
                         .findFirst()

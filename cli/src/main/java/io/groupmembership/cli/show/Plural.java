@@ -4,7 +4,7 @@ package io.groupmembership.cli.show;
 public final class Plural {
     private Plural() {}
 
-    /** For example "1 member" or "2 members". */
+    /** Formats a count with its noun, for example "1 member" or "2 members". */
     public static String of(long number, String thing) {
         return number + " " + thing + (number == 1 ? "" : "s");
     }

@@ -59,7 +59,7 @@ final class CertsCommandTest {
         X509Certificate admin = read("admin/tls.crt").getFirst();
         assertThat(admin.getSubjectX500Principal().getName()).isEqualTo("CN=admin,O=groupmembership.io:admins");
         assertThat(admin.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.2");
-        assertThat(CertificateAuthority.lifeOf(admin)).isEqualTo(Duration.ofDays(365));
+        assertThat(CertificateAuthority.lifetimeOf(admin)).isEqualTo(Duration.ofDays(365));
         assertThat(read("node-1/ca.crt")).isEqualTo(read("ca.crt"));
         assertThat(directory().resolve("node-3")).doesNotExist();
         assertThat(run.out()).contains("node-1", "admin", "groupmembership.io:admins");
@@ -141,7 +141,7 @@ final class CertsCommandTest {
         assertThat(user.err()).isEmpty();
         X509Certificate ann = read("ann@example.org/tls.crt").getFirst();
         assertThat(ann.getSubjectX500Principal().getName()).isEqualTo("CN=ann@example.org,O=team-b,O=team-a");
-        assertThat(CertificateAuthority.lifeOf(ann)).isEqualTo(Duration.ofDays(30));
+        assertThat(CertificateAuthority.lifetimeOf(ann)).isEqualTo(Duration.ofDays(30));
         assertThat(ann.getExtendedKeyUsage()).hasSize(1);
         assertThat(read("proxy/tls.crt").getFirst().getExtendedKeyUsage()).hasSize(2);
         KeyedCertificate.read(
@@ -186,7 +186,7 @@ final class CertsCommandTest {
         assertThat(after.getSubjectX500Principal()).isEqualTo(before.getSubjectX500Principal());
         assertThat(List.copyOf(after.getSubjectAlternativeNames()))
                 .isEqualTo(List.copyOf(before.getSubjectAlternativeNames()));
-        assertThat(CertificateAuthority.lifeOf(after)).isEqualTo(Duration.ofDays(90));
+        assertThat(CertificateAuthority.lifetimeOf(after)).isEqualTo(Duration.ofDays(90));
         assertThat(read("admin/tls.crt").getFirst()).isEqualTo(admin);
         assertThat(certs("renew", "nobody").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
     }

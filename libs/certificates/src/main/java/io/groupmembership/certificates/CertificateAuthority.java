@@ -51,17 +51,17 @@ public record CertificateAuthority(KeyedCertificate keyed) {
      * Creates a CA.
      *
      * @param name 1 to 55 characters; the common name is this followed by a hyphen and eight random digits
-     * @param life starts now
+     * @param lifetime how long the certificate is valid, from now
      * @throws IllegalArgumentException if the name is longer
      */
-    public static CertificateAuthority create(String name, Duration life, Instant now) {
+    public static CertificateAuthority create(String name, Duration lifetime, Instant now) {
         BigInteger serial = serial();
         String commonName = name + "-" + serial.toString(16).substring(0, DIGITS_IN_NAME);
         CertificateRequest.checkName("name", commonName);
         X500Name subject = subject(commonName, List.of(ORGANIZATION));
         KeyPair keys = keys();
         try {
-            X509v3CertificateBuilder certificate = builder(subject, serial, now, life, subject, keys.getPublic())
+            X509v3CertificateBuilder certificate = builder(subject, serial, now, lifetime, subject, keys.getPublic())
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
                     .addExtension(
@@ -76,7 +76,7 @@ public record CertificateAuthority(KeyedCertificate keyed) {
     }
 
     /** How long a certificate is valid, from the time of its issue. */
-    public static Duration lifeOf(X509Certificate certificate) {
+    public static Duration lifetimeOf(X509Certificate certificate) {
         return Duration.between(
                 certificate.getNotBefore().toInstant().plus(BACKDATED),
                 certificate.getNotAfter().toInstant());
@@ -84,7 +84,7 @@ public record CertificateAuthority(KeyedCertificate keyed) {
 
     /** Whether two thirds of a certificate's life are over, so that it should be renewed. */
     public static boolean isDue(X509Certificate certificate, Instant now) {
-        Duration third = lifeOf(certificate).dividedBy(3);
+        Duration third = lifetimeOf(certificate).dividedBy(3);
         return !now.isBefore(certificate.getNotAfter().toInstant().minus(third));
     }
 
@@ -112,7 +112,7 @@ public record CertificateAuthority(KeyedCertificate keyed) {
         X500Name subject = subject(request.commonName(), request.groups());
         try {
             X509v3CertificateBuilder certificate = builder(
-                            issuer, serial(), now, request.life(), subject, keys.getPublic())
+                            issuer, serial(), now, request.lifetime(), subject, keys.getPublic())
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                     .addExtension(Extension.extendedKeyUsage, false, usages(request))
@@ -148,12 +148,12 @@ public record CertificateAuthority(KeyedCertificate keyed) {
     }
 
     private static X509v3CertificateBuilder builder(
-            X500Name issuer, BigInteger serial, Instant now, Duration life, X500Name subject, PublicKey key) {
+            X500Name issuer, BigInteger serial, Instant now, Duration lifetime, X500Name subject, PublicKey key) {
         return new X509v3CertificateBuilder(
                 issuer,
                 serial,
                 Date.from(now.minus(BACKDATED)),
-                Date.from(now.plus(life)),
+                Date.from(now.plus(lifetime)),
                 subject,
                 SubjectPublicKeyInfo.getInstance(key.getEncoded()));
     }

@@ -28,7 +28,7 @@ import org.bouncycastle.util.IPAddress;
  * @param dnsNames host names of a server, such as {@code node-1.example.org} or {@code *.example.org}
  * @param ips IPv4 or IPv6 addresses of a server, without brackets
  * @param usages at least one
- * @param life starts now
+ * @param lifetime how long the certificate is valid, from now
  */
 public record CertificateRequest(
         String commonName,
@@ -36,7 +36,7 @@ public record CertificateRequest(
         List<String> dnsNames,
         List<String> ips,
         Set<CertificateUsage> usages,
-        Duration life) {
+        Duration lifetime) {
     /** The group of all nodes, by which they recognize each other. */
     public static final String NODES = "groupmembership.io:nodes";
 
@@ -68,20 +68,25 @@ public record CertificateRequest(
         if (usages.isEmpty()) {
             throw new IllegalArgumentException("usages: at least one is required");
         }
-        if (!life.isPositive()) {
+        if (!lifetime.isPositive()) {
             throw new IllegalArgumentException("life: must be positive");
         }
     }
 
     /** Creates the request for a node, which is both a server and a client of other nodes. */
-    public static CertificateRequest node(String nodeId, List<String> dnsNames, List<String> ips, Duration life) {
+    public static CertificateRequest node(String nodeId, List<String> dnsNames, List<String> ips, Duration lifetime) {
         return new CertificateRequest(
-                nodeId, List.of(NODES), dnsNames, ips, Set.of(CertificateUsage.SERVER, CertificateUsage.CLIENT), life);
+                nodeId,
+                List.of(NODES),
+                dnsNames,
+                ips,
+                Set.of(CertificateUsage.SERVER, CertificateUsage.CLIENT),
+                lifetime);
     }
 
     /** Creates the request for a client. */
-    public static CertificateRequest client(String name, List<String> groups, Duration life) {
-        return new CertificateRequest(name, groups, List.of(), List.of(), Set.of(CertificateUsage.CLIENT), life);
+    public static CertificateRequest client(String name, List<String> groups, Duration lifetime) {
+        return new CertificateRequest(name, groups, List.of(), List.of(), Set.of(CertificateUsage.CLIENT), lifetime);
     }
 
     /**
@@ -89,7 +94,7 @@ public record CertificateRequest(
      *
      * @throws IllegalArgumentException if no request could result in this certificate, for example if it is a CA's
      */
-    public static CertificateRequest like(X509Certificate certificate, Duration life) {
+    public static CertificateRequest like(X509Certificate certificate, Duration lifetime) {
         X500Name subject =
                 X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
         List<String> commonNames = values(subject, BCStyle.CN);
@@ -111,7 +116,8 @@ public record CertificateRequest(
         } catch (CertificateParsingException e) {
             throw new IllegalArgumentException("can't read the certificate of " + subject, e);
         }
-        return new CertificateRequest(commonNames.getFirst(), values(subject, BCStyle.O), dnsNames, ips, usages, life);
+        return new CertificateRequest(
+                commonNames.getFirst(), values(subject, BCStyle.O), dnsNames, ips, usages, lifetime);
     }
 
     private static List<String> values(X500Name subject, ASN1ObjectIdentifier type) {

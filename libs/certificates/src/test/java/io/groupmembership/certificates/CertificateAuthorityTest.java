@@ -83,7 +83,7 @@ class CertificateAuthorityTest {
 
         X509Certificate certificate = authority.issue(request, now).certificate();
 
-        assertThat(CertificateAuthority.lifeOf(certificate)).isEqualTo(MONTH);
+        assertThat(CertificateAuthority.lifetimeOf(certificate)).isEqualTo(MONTH);
         assertThat(CertificateRequest.like(certificate, MONTH)).isEqualTo(request);
         assertThat(CertificateRequest.like(authority.issue(client, now).certificate(), MONTH))
                 .isEqualTo(client);

@@ -82,7 +82,7 @@ public final class ClientBuilder {
         return set(Setting.AGENT, url);
     }
 
-    /** By default that of the agent, or {@code default} if the client asks the nodes. */
+    /** Sets the namespace. The default is that of the agent, or {@code default} if the client asks the nodes. */
     public ClientBuilder namespace(@Nullable String namespace) {
         return set(Setting.NAMESPACE, namespace);
     }
@@ -102,7 +102,7 @@ public final class ClientBuilder {
         return set(Setting.TOKEN_FILE, file);
     }
 
-    /** For one call, with all its attempts; 10 s by default. */
+    /** Sets the timeout for one call, with all its attempts; 10 s by default. */
     public ClientBuilder timeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout must be positive");

@@ -48,7 +48,7 @@ public final class GroupWatch implements AutoCloseable {
     private final StreamProblem problem;
     private final NodeStream stream;
     private final Thread follower;
-    private final List<ViewListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<OrderedViewListener> listeners = new CopyOnWriteArrayList<>();
     private @Nullable View view;
     private long received;
     private long nextReportNanos = System.nanoTime();
@@ -101,7 +101,7 @@ public final class GroupWatch implements AutoCloseable {
         for (long left = timeout.toMillis(); view == null; left = (endNanos - System.nanoTime()) / 1_000_000) {
             if (left <= 0) {
                 throw new TimeoutException("no view arrived within " + timeout
-                        + problem().map(why -> ": " + why).orElse(""));
+                        + problem().map(reason -> ": " + reason).orElse(""));
             }
             wait(left);
         }
@@ -127,7 +127,7 @@ public final class GroupWatch implements AutoCloseable {
      *     waits for it. If it throws, that is logged, and it gets the next view all the same
      */
     public void onChange(Consumer<View> listener) {
-        ViewListener added = new ViewListener(listener);
+        OrderedViewListener added = new OrderedViewListener(listener);
         View now;
         long number;
         synchronized (this) {
@@ -209,8 +209,8 @@ public final class GroupWatch implements AutoCloseable {
         }
 
         @Override
-        public void ended(Failure why, boolean wasRead) {
-            problem.onEnded(why, wasRead && known.position().isPresent());
+        public void ended(Failure reason, boolean wasRead) {
+            problem.onEnded(reason, wasRead && known.position().isPresent());
         }
     }
 
@@ -221,7 +221,7 @@ public final class GroupWatch implements AutoCloseable {
             number = ++received;
             notifyAll();
         }
-        for (ViewListener listener : listeners) {
+        for (OrderedViewListener listener : listeners) {
             listener.accept(number, next);
             // a listener may have set the flag, but only close() ends the watch
             var unused = Thread.interrupted();

@@ -109,7 +109,7 @@ public final class KeyValues {
         return new KeyValues(nodes, nodes.calls(Servers.DEFAULT_TIMEOUT), Servers.namespacePath(namespace));
     }
 
-    /** The same keys, with another timeout for each request. */
+    /** Returns the same keys, with another timeout for each request. */
     public KeyValues withTimeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("limit must be positive");
@@ -118,8 +118,8 @@ public final class KeyValues {
     }
 
     /**
-     * The same keys, but a write takes effect only if the fencing token leads the group at that moment. Otherwise it
-     * throws a {@link NotLeaderException}. Reads have no condition.
+     * Returns the same keys, but a write takes effect only if the fencing token leads the group at that moment.
+     * Otherwise it throws a {@link NotLeaderException}. Reads have no condition.
      *
      * @param group of the same namespace
      */
@@ -140,7 +140,7 @@ public final class KeyValues {
         return new KeyValues(servers, calls, namespacePath, Optional.of(new Fence(path, refusal)));
     }
 
-    /** Empty if the key does not exist. */
+    /** Reads a key. Returns empty if the key does not exist. */
     public Optional<Entry> get(String key) throws IOException, InterruptedException {
         check("key", Names.keyProblem(key));
         Answer answer = calls.send(Request.get(namespacePath + "/kv/" + key));

@@ -54,7 +54,7 @@ public final class KeyWatch implements AutoCloseable {
     public void awaitKeys(Duration timeout) throws InterruptedException, TimeoutException {
         if (!listed.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             throw new TimeoutException("the keys did not arrive within " + timeout
-                    + problem().map(why -> ": " + why).orElse(""));
+                    + problem().map(reason -> ": " + reason).orElse(""));
         }
     }
 
@@ -138,8 +138,8 @@ public final class KeyWatch implements AutoCloseable {
         }
 
         @Override
-        public void ended(Failure why, boolean wasRead) {
-            problem.onEnded(why, wasRead && position.isPresent());
+        public void ended(Failure reason, boolean wasRead) {
+            problem.onEnded(reason, wasRead && position.isPresent());
         }
     }
 

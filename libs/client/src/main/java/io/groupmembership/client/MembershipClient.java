@@ -50,7 +50,7 @@ public final class MembershipClient {
         this.calls = servers.calls(timeout);
     }
 
-    /** With the settings of the environment: see {@link ClientBuilder}. */
+    /** Creates a client with the settings of the environment: see {@link ClientBuilder}. */
     public static MembershipClient create() {
         return builder().build();
     }
@@ -134,7 +134,10 @@ public final class MembershipClient {
         return Lease.whileLeader(requiredAgent(), work);
     }
 
-    /** The same, but of all processes of the member that name this job, only one leads at a time. */
+    /**
+     * Runs the work whenever this process leads. Among the member's processes that name this job, only one leads at a
+     * time.
+     */
     public Lease whileLeader(String job, Lease.Work work) {
         return Lease.whileLeader(requiredAgent(), job, work);
     }

@@ -56,13 +56,13 @@ final class StreamProblem {
     }
 
     /** @param wasCurrent whether the connection had brought the watch up to date */
-    void onEnded(Failure why, boolean wasCurrent) {
+    void onEnded(Failure reason, boolean wasCurrent) {
         // a stream that has worked may simply have reached its age
-        unreadable |= why.cause() instanceof JacksonException;
+        unreadable |= reason.cause() instanceof JacksonException;
         if (wasCurrent && !unreadable) {
             return;
         }
-        failures.put(why.server(), why.message());
+        failures.put(reason.server(), reason.message());
         if (failures.size() < servers) {
             return;
         }

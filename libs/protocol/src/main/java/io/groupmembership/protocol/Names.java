@@ -77,7 +77,10 @@ public final class Names {
         return Optional.empty();
     }
 
-    /** For the beginning of keys. It may be empty, and may end with a character that a key may not end with. */
+    /**
+     * Returns what is wrong with a key prefix. It may be empty, and may end with a character that a key may not end
+     * with.
+     */
     public static Optional<String> prefixProblem(String prefix) {
         return keyProblem(prefix.length() < Limits.KEY_CHARACTERS ? prefix + "a" : prefix);
     }

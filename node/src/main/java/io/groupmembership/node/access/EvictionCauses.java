@@ -89,7 +89,7 @@ public final class EvictionCauses implements StateListener {
         causes.clear();
     }
 
-    /** The same removal, with the cause as its first evidence if it is known. */
+    /** Returns the same removal, with the cause as its first evidence if it is known. */
     public Command.Removal withCause(Command.Removal target) {
         Optional<Probe> cause = causes.getOrDefault(target.incarnation(), Optional.empty());
         if (cause.isEmpty()) {

@@ -18,13 +18,13 @@ import java.util.function.LongSupplier;
  */
 final class ChangeApplier {
     private final NodeMonitor monitor;
-    private final ViewNumbers groups;
+    private final PingViewNumbers groups;
     private final LastChangeIndex lastChanges;
     private List<NodeRecord> liveNodes = List.of();
     private Changes taken = Changes.NONE;
     private Iterator<Map.Entry<Long, Optional<MonitoredMember>>> remaining = Collections.emptyIterator();
 
-    ChangeApplier(NodeMonitor monitor, ViewNumbers groups, LastChangeIndex lastChanges) {
+    ChangeApplier(NodeMonitor monitor, PingViewNumbers groups, LastChangeIndex lastChanges) {
         this.monitor = monitor;
         this.groups = groups;
         this.lastChanges = lastChanges;

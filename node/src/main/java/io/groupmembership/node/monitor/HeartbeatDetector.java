@@ -70,8 +70,9 @@ public final class HeartbeatDetector implements FailureDetector {
     private static final long IDLE_MILLIS = 100;
 
     /**
-     * For how many ticks a node with many members collects findings: 50 ms. A message for each pass would crowd out its
-     * beats. Only ticks in which the loop has run count, so a node that lacks processor time sends fewer messages.
+     * The number of ticks for which a node with many members collects findings: 50 ms. A message for each pass would
+     * crowd out its beats. Only ticks in which the loop has run count, so a node that lacks processor time sends fewer
+     * messages.
      */
     private static final int TICKS_PER_MESSAGE = 6;
 
@@ -175,7 +176,7 @@ public final class HeartbeatDetector implements FailureDetector {
         timers = new TimerQueue();
         agentlessProber =
                 new AgentlessProber(selector, tuning.maxProbeConnections(), clock, counters, settings.networks());
-        ViewNumbers groups = new ViewNumbers();
+        PingViewNumbers groups = new PingViewNumbers();
         LoopContext context = new LoopContext(
                 clock,
                 udp,

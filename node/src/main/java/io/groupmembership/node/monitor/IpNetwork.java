@@ -2,7 +2,7 @@ package io.groupmembership.node.monitor;
 
 import java.net.InetAddress;
 
-/** The IP addresses that share their leading bits with the first one. */
+/** A CIDR block: the IP addresses that share their leading {@code bits} with {@code first}. */
 public record IpNetwork(InetAddress first, int bits) {
     public IpNetwork {
         if (bits < 0 || bits > first.getAddress().length * 8) {

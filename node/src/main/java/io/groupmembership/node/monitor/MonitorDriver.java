@@ -38,7 +38,7 @@ final class MonitorDriver implements MonitorActions {
     final LoopContext context;
     private final LongSupplier clock;
     private final LoopCounters counters;
-    final ViewNumbers groups;
+    final PingViewNumbers groups;
     private final TimerQueue timers;
     private final String nodeId;
     private final NodeMonitor monitor;
@@ -70,7 +70,7 @@ final class MonitorDriver implements MonitorActions {
         NodeMonitor create(MonitorActions actions);
     }
 
-    MonitorDriver(LoopContext context, ViewNumbers groups, TimerQueue timers, String nodeId, MonitorFactory rules) {
+    MonitorDriver(LoopContext context, PingViewNumbers groups, TimerQueue timers, String nodeId, MonitorFactory rules) {
         this.context = context;
         this.clock = context.clock();
         this.counters = context.counters();

@@ -3,8 +3,8 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitoredMember;
+import io.groupmembership.node.monitor.PingViewNumbers.ViewNumber;
 import io.groupmembership.node.monitor.TimerQueue.Timer;
-import io.groupmembership.node.monitor.ViewNumbers.ViewNumber;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.concurrent.TimeUnit;
 

@@ -16,9 +16,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. Nodes of
- * fcad2efe and older report no capacity, so they are left out. The answers also show which nodes are back after a
- * restart.
+ * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. Nodes
+ * built from commit fcad2efe and older report no capacity, so they are left out. The answers also show which nodes are
+ * back after a restart.
  */
 final class CapacityPoller implements Runnable {
     static final Duration PERIOD = Duration.ofSeconds(2);

@@ -12,7 +12,7 @@ import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.ratis.CacheEvictionPatch;
-import io.groupmembership.node.raft.ratis.CommitUrgency;
+import io.groupmembership.node.raft.ratis.CommitNotificationPolicy;
 import io.groupmembership.node.raft.ratis.FollowerConfigurationPatch;
 import io.groupmembership.node.raft.ratis.InboundReachability;
 import io.groupmembership.node.raft.ratis.LogPurge;
@@ -77,7 +77,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final SnapshotStorage storage = new SnapshotStorage();
     private final long logBytes;
     private final Snapshotter snapshotter;
-    private final CommitUrgency urgency = new CommitUrgency(System.nanoTime());
+    private final CommitNotificationPolicy urgency = new CommitNotificationPolicy(System.nanoTime());
     private volatile @Nullable StorageFlusher flusher;
 
     /** What the state machine reports to its node, and what it needs from it. */
@@ -124,7 +124,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     @Override
-    public CommitUrgency urgency() {
+    public CommitNotificationPolicy urgency() {
         return urgency;
     }
 

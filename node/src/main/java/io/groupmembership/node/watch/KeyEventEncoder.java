@@ -17,7 +17,7 @@ final class KeyEventEncoder {
      * Only lists of up to this many events are shared. A longer one is rarely sent twice, and its identity would take
      * as much memory as its bytes.
      */
-    private static final int IDENTIFIED_EVENTS = 4;
+    private static final int MAX_SHARED_EVENTS = 4;
 
     private KeyEventEncoder() {}
 
@@ -27,7 +27,7 @@ final class KeyEventEncoder {
      */
     static Object identity(List<Event> events) {
         record Change(String key, Optional<Long> version, Optional<KeyPosition> position) {}
-        return events.size() > IDENTIFIED_EVENTS
+        return events.size() > MAX_SHARED_EVENTS
                 ? new Object()
                 : events.stream()
                         .map(event -> event instanceof Event.Changed(var key, var entry, var position)

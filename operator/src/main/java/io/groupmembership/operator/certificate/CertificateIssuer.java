@@ -12,7 +12,7 @@ import java.util.Set;
 /** Issues the CA and the certificates of one subject. */
 record CertificateIssuer(CertificateSpec spec) {
     KeyedCertificate issueCa(Instant now) {
-        return CertificateAuthority.create(spec.subject().name() + "-ca", spec.authorityLife(), now)
+        return CertificateAuthority.create(spec.subject().name() + "-ca", spec.authorityLifetime(), now)
                 .keyed();
     }
 
@@ -33,7 +33,7 @@ record CertificateIssuer(CertificateSpec spec) {
                         .toList(),
                 subject.hosts().stream().filter(CertificateRequest::isIp).toList(),
                 usages,
-                spec.times().life());
+                spec.times().lifetime());
         return new CertificateAuthority(authority).issue(request, now);
     }
 }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  *
  * @param subject whom it identifies
  */
-record CertificateSpec(Subject subject, Duration authorityLife, CertificateTimes times) {
-    static final Duration AUTHORITY_LIFE = Duration.ofDays(365);
+record CertificateSpec(Subject subject, Duration authorityLifetime, CertificateTimes times) {
+    static final Duration AUTHORITY_LIFETIME = Duration.ofDays(365);
 
     /**
      * Whom a certificate identifies.
@@ -59,7 +59,7 @@ record CertificateSpec(Subject subject, Duration authorityLife, CertificateTimes
     }
 
     static CertificateSpec of(Subject subject, CertificateTimes times) {
-        return new CertificateSpec(subject, AUTHORITY_LIFE, times);
+        return new CertificateSpec(subject, AUTHORITY_LIFETIME, times);
     }
 
     Instant issuedAt(X509Certificate certificate) {
@@ -69,7 +69,7 @@ record CertificateSpec(Subject subject, Duration authorityLife, CertificateTimes
     /** When to renew the certificate: after a third of its life. */
     Instant renewalOf(X509Certificate certificate) {
         Instant issued = issuedAt(certificate);
-        Duration life = Duration.between(issued, certificate.getNotAfter().toInstant());
-        return issued.plus(life.dividedBy(3));
+        Duration lifetime = Duration.between(issued, certificate.getNotAfter().toInstant());
+        return issued.plus(lifetime.dividedBy(3));
     }
 }

@@ -6,25 +6,27 @@ import java.time.Duration;
  * How long a certificate is valid, and how long changes take to spread. If these waiting times are too short, clients
  * are shown certificates that they can't verify yet.
  *
- * @param life of a certificate; must be more than three times {@code serveWait}, because it is renewed after a third,
+ * @param lifetime how long a certificate is valid.
+ *     It must be more than three times {@code serveWait}, because it is renewed after a third,
  *     and an older CA is dropped after the new certificate has been served for that long
  * @param trustWait how long it takes until all clients have read a new bundle of CAs: API servers watch the webhook's
  *     configuration, and a kubelet updates mounted files within about two minutes
  * @param serveWait how long it takes until every pod serves the certificate in the Secret: servers read the files every
  *     30 seconds
  */
-public record CertificateTimes(Duration life, Duration trustWait, Duration serveWait) {
-    /** How much life a CA has left when it is replaced: {@link CertificateSpec#AUTHORITY_LIFE}. */
-    private static final Duration MAX_LIFE = Duration.ofDays(240);
+public record CertificateTimes(Duration lifetime, Duration trustWait, Duration serveWait) {
+    /** How much life a CA has left when it is replaced: {@link CertificateSpec#AUTHORITY_LIFETIME}. */
+    private static final Duration MAX_LIFETIME = Duration.ofDays(240);
 
     /** @throws IllegalArgumentException if the values are invalid together; the message names the setting */
     public CertificateTimes {
         requirePositive("gm.certificate-trust-wait", trustWait);
         requirePositive("gm.certificate-serve-wait", serveWait);
-        if (life.compareTo(serveWait.multipliedBy(3)) <= 0 || life.compareTo(MAX_LIFE) > 0) {
+        if (lifetime.compareTo(serveWait.multipliedBy(3)) <= 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
             throw new IllegalArgumentException("gm.certificate-life: must be longer than three times"
-                    + " gm.certificate-serve-wait (" + serveWait + ") and at most " + MAX_LIFE.toDays() + " days, is "
-                    + life);
+                    + " gm.certificate-serve-wait (" + serveWait + ") and at most " + MAX_LIFETIME.toDays()
+                    + " days, is "
+                    + lifetime);
         }
     }
 

@@ -9,7 +9,10 @@ final class KubernetesDistribution {
 
     private final KubernetesClient kubernetes;
 
-    /** Empty until the API server has answered: it may be unreachable when the operator starts. */
+    /**
+     * Whether the distribution chooses the users of pods. It is empty until the API server has answered: it may be
+     * unreachable when the operator starts.
+     */
     private volatile Optional<Boolean> choosesUsers = Optional.empty();
 
     KubernetesDistribution(KubernetesClient kubernetes) {

@@ -172,7 +172,7 @@ final class EvidenceDecision {
         return ids.isEmpty() ? Optional.empty() : Optional.of(ids);
     }
 
-    /** Empty unless every container of the observed run is known to have ended. */
+    /** Returns empty unless every container of the observed run is known to have ended. */
     static Optional<Termination> ended(ObservedRun observedRun, PodInfo pod) {
         if (pod.status().terminating() || !observedRun.settled()) {
             return Optional.empty();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.Info> implements AutoCloseable {
     /** What every record knows about its object. */
     public interface Info {
-        /** Empty for objects without a namespace. */
+        /** Returns the namespace; empty for objects without a namespace. */
         String namespace();
 
         String name();

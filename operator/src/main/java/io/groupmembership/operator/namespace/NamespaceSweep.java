@@ -32,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Every few seconds, sends one cluster's limits to its nodes, and looks for {@link StrayData}. It never deletes data.
+ * Every few seconds, sends one cluster's limits to its nodes, and looks for {@link StrayNamespaces}.
+ * It never deletes data.
  * It has its own thread, so that nodes that don't answer delay no other cluster.
  */
 public final class NamespaceSweep implements AutoCloseable {
@@ -144,8 +145,8 @@ public final class NamespaceSweep implements AutoCloseable {
         }
     }
 
-    private StrayData strayData(GroupMembershipCluster current) throws IOException, InterruptedException {
-        StrayData stray = new StrayData(new TreeSet<>(), new TreeSet<>());
+    private StrayNamespaces strayData(GroupMembershipCluster current) throws IOException, InterruptedException {
+        StrayNamespaces stray = new StrayNamespaces(new TreeSet<>(), new TreeSet<>());
         List<Namespaces.Usage> all = nodes.namespaces();
         usage.accept(all);
         for (Namespaces.Usage data : all) {

@@ -36,7 +36,7 @@ final class MachineZones implements AutoCloseable {
         return machines.start();
     }
 
-    /** Empty if the machine has no zone or is unknown. */
+    /** Returns the machine's zone; empty if it has none or is unknown. */
     String of(String machine) {
         return machines.get("", machine).map(Machine::zone).orElse("");
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Writes events about pods that two sweeps in a row found not to be members: a pod needs a moment to join. */
 public final class NonMemberEvents {
-    /** The timeout of a sweep; the next ones continue, because recent events are not repeated. */
+    /** The timeout of a sweep. Later sweeps reach the remaining pods, because they skip recently written events. */
     private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(5);
 
     private final EventWriter events;

@@ -29,7 +29,7 @@ public record WaitingPod(
         Optional<ClusterKey> cluster,
         Startup startup,
         Instant since) {
-    /** Empty if the pod has no injected sidecar, does not wait for it, or is being deleted. */
+    /** Returns empty if the pod has no injected sidecar, does not wait for it, or is being deleted. */
     public static Optional<WaitingPod> of(Pod pod) {
         Optional<Container> sidecar = MemberPod.sidecar(pod);
         if (sidecar.isEmpty() || pod.getMetadata().getDeletionTimestamp() != null || pod.getStatus() == null) {

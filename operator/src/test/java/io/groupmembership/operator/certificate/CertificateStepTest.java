@@ -17,7 +17,7 @@ class CertificateStepTest {
     private static final CertificateIssuer ISSUER = new CertificateIssuer(TERMS);
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Instant AUTHORITY_DUE =
-            START.plus(TERMS.authorityLife().dividedBy(3));
+            START.plus(TERMS.authorityLifetime().dividedBy(3));
     private static final Instant SERVING_DUE = START.plus(Duration.ofDays(30));
     private static final KeyedCertificate OLD = ISSUER.issueCa(START);
     private static final KeyedCertificate NEW = ISSUER.issueCa(AUTHORITY_DUE);
@@ -79,7 +79,7 @@ class CertificateStepTest {
         ReadResult<ServingCertificate> wrongSigner = serving(ISSUER.issueCa(START), START, OLD);
         ReadResult<ServingCertificate> unreadable = new ReadResult.Unreadable<>("no private key");
         ReadResult<ServingCertificate> ended =
-                serving(OLD, START.minus(TERMS.times().life()), OLD);
+                serving(OLD, START.minus(TERMS.times().lifetime()), OLD);
 
         for (ReadResult<ServingCertificate> bad :
                 List.of(new ReadResult.Present<>(wrongName), wrongSigner, unreadable, ended)) {

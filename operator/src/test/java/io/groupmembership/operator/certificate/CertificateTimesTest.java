@@ -12,9 +12,10 @@ class CertificateTimesTest {
 
     @Test
     void theLifetimeMustOutlastACaRotationAndFitWithinTheCasOwn() {
-        assertThat(new CertificateTimes(Duration.ofMinutes(31), TRUST, SERVE).life())
+        assertThat(new CertificateTimes(Duration.ofMinutes(31), TRUST, SERVE).lifetime())
                 .isEqualTo(Duration.ofMinutes(31));
-        assertThat(CertificateSpec.AUTHORITY_LIFE.multipliedBy(2).dividedBy(3)).isGreaterThan(Duration.ofDays(240));
+        assertThat(CertificateSpec.AUTHORITY_LIFETIME.multipliedBy(2).dividedBy(3))
+                .isGreaterThan(Duration.ofDays(240));
 
         refused("gm.certificate-life: must be longer than", Duration.ofMinutes(30), TRUST, SERVE);
         refused("at most 240 days", Duration.ofDays(241), TRUST, SERVE);

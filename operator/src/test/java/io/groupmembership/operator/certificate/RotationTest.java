@@ -75,7 +75,7 @@ class RotationTest {
         start();
         pass(Duration.ofMinutes(minutes));
 
-        due = now.plus(TERMS.times().life().dividedBy(2)).plus(TICK);
+        due = now.plus(TERMS.times().lifetime().dividedBy(2)).plus(TICK);
         pass(Duration.ofHours(2));
 
         assertThat(bundle(now)).hasSizeBetween(1, 2);

@@ -60,7 +60,7 @@ final class JsonFields {
         return value(name, Boolean.class).orElse(false);
     }
 
-    /** Empty if it is missing or null. Fails if it has another type. */
+    /** Returns the field's value; empty if it is missing or null. Fails if it has another type. */
     private <T> Optional<T> value(String name, Class<T> type) throws IOException {
         Object value = values.get(name);
         ClusterJson.expect(value == null || type.isInstance(value));

@@ -25,7 +25,7 @@ public record NodeRequest(
         return new NodeRequest(method, path, List.of("Idempotency-Key: " + idempotencyKey), body);
     }
 
-    /** The same request with one more header. */
+    /** Returns the same request with one more header. */
     public NodeRequest with(String header, String value) {
         List<String> more = new ArrayList<>(headers);
         more.add(header + ": " + value);

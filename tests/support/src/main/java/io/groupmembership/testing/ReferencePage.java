@@ -51,7 +51,7 @@ public final class ReferencePage {
                 .collect(Collectors.joining(" | ", "| ", " |\n")));
     }
 
-    /** As one line, in which nothing outside backticks is taken for HTML or emphasis. */
+    /** Returns the text as one line, in which nothing outside backticks is taken for HTML or emphasis. */
     public static String escaped(String plain) {
         return CODE_OR_MARKUP
                 .matcher(plain.strip().replaceAll("\\s+", " "))

@@ -38,7 +38,7 @@ public sealed interface Failure {
         }
     }
 
-    /** For an exception of a {@link Transport}. */
+    /** Returns the failure for an exception of a {@link Transport}. */
     static Failure of(URI server, Exception e) {
         return e instanceof Transport.NotSentException notSent
                 ? new Unreached(server, notSent.reason())

@@ -35,11 +35,11 @@ public final class NodeCalls {
 
     /** When to ask all nodes again. */
     public enum Retry {
-        /** For callers with a schedule of their own. */
+        /** Never retries. This is for callers with a schedule of their own. */
         NEVER,
-        /** Only if a node has answered. A person should hear at once that none is running. */
+        /** Retries only if a node has answered. A person should hear at once that none is running. */
         WHILE_BUSY,
-        /** Also if none answers, unless all have a certificate that the caller does not accept. */
+        /** Retries even if no node answers, unless all have a certificate that the caller does not accept. */
         UNTIL_LIMIT
     }
 
@@ -91,7 +91,7 @@ public final class NodeCalls {
         });
     }
 
-    /** The same, but the reader decides which responses are final. */
+    /** Sends the request, and lets the reader decide which responses are final. */
     public <T> T send(Request request, Reader<T> reader) throws NotServedException, InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         List<Failure> failures = new ArrayList<>();

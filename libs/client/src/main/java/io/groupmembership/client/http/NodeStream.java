@@ -50,7 +50,7 @@ public final class NodeStream {
          *
          * @param wasRead whether the node has served the stream
          */
-        void ended(Failure why, boolean wasRead);
+        void ended(Failure reason, boolean wasRead);
 
         /**
          * How long to wait before the next connection. By default, only after all nodes have failed, and for a random
@@ -104,7 +104,7 @@ public final class NodeStream {
     private boolean connect(URI node, Reader reader) throws InterruptedException {
         boolean wasRead = false;
         long openedNanos = 0;
-        Failure why;
+        Failure reason;
         Optional<String> position = Optional.empty();
         Optional<String> served = Optional.empty();
         try {
@@ -122,21 +122,21 @@ public final class NodeStream {
                         reader.otherCluster();
                     }
                     reader.read(body);
-                    why = new Failure.Broken(node, new EOFException("the stream has ended"));
+                    reason = new Failure.Broken(node, new EOFException("the stream has ended"));
                 } else {
-                    why = new Failure.Refused(
+                    reason = new Failure.Refused(
                             new Answer(node, opened.status(), opened.headers(), body.readNBytes(MAX_REFUSAL_BYTES)));
                 }
             }
         } catch (IOException | RuntimeException e) {
-            why = Failure.of(node, e);
+            reason = Failure.of(node, e);
         }
         // if the connection broke before its reset, the position is still that of the old cluster
         if (served.isPresent() && (cluster.isEmpty() || !reader.position().equals(position))) {
             cluster = served;
         }
         if (!stopped) {
-            reader.ended(why, wasRead);
+            reader.ended(reason, wasRead);
         }
         return wasRead
                 && System.nanoTime() - openedNanos >= MIN_STREAM_DURATION.toNanos()

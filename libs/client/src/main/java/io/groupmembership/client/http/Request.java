@@ -40,14 +40,14 @@ public record Request(String method, String path, Map<String, String> headers, b
                 : header("Content-Type", "application/json").headers;
     }
 
-    /** The same with one more header. */
+    /** Returns a copy with one more header. */
     public Request header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
         return new Request(method, path, more, body);
     }
 
-    /** The same with another query parameter; the value needs no encoding. */
+    /** Returns a copy with another query parameter; the value needs no encoding. */
     public Request query(String name, String value) {
         return new Request(
                 method, path + (path.indexOf('?') < 0 ? "?" : "&") + name + "=" + encoded(value), headers, body);

@@ -51,7 +51,7 @@ public final class FakeAgent implements AutoCloseable {
         this.shardCount = shardCount;
     }
 
-    /** For a group with one shard. */
+    /** Starts a fake agent for a group with one shard. */
     public static FakeAgent start() {
         return start(1);
     }

@@ -47,10 +47,13 @@ public final class Lease implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * Is told when this process gains and loses the lead. The calls alternate, on one thread that belongs to the lease.
+     * Receives a call when this process gains or loses the lead. The calls alternate, on one thread that belongs to the
+     * lease.
      */
     public interface Listener {
-        /** For an application that acts as the leader only inside {@link #runIfLeader}. */
+        /**
+         * A listener that does nothing, for an application that acts as the leader only inside {@link #runIfLeader}.
+         */
         Listener NONE = new Listener() {
             @Override
             public void gained(long token) {}
@@ -129,7 +132,10 @@ public final class Lease implements AutoCloseable {
         return new Lease(agent, Optional.empty(), Optional.empty(), Optional.empty()).start();
     }
 
-    /** The same with callbacks. {@link #leadership} then has a value only between {@code gained} and {@code lost}. */
+    /**
+     * Creates a lease that calls the listener. {@link #leadership} then has a value only between {@code gained} and
+     * {@code lost}.
+     */
     public static Lease of(URI agent, Listener listener) {
         return new Lease(agent, Optional.of(listener), Optional.empty(), Optional.empty()).start();
     }
@@ -140,7 +146,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * The same, but of all processes of the member that name this job, only one leads at a time.
+     * Runs the work whenever this process leads. Among the member's processes that name this job, only one leads at a
+     * time.
      *
      * @throws IllegalArgumentException unless the name has 1 to 64 letters, digits, dots, hyphens or underscores
      */
@@ -258,14 +265,17 @@ public final class Lease implements AutoCloseable {
         agent.drain(false);
     }
 
-    /** After {@link #close}, the agent must go on renewing the promise until the work has stopped. */
-    private boolean follows() {
+    /**
+     * Whether to keep reading the agent's answers. After {@link #close}, the agent must go on renewing the promise
+     * until the work has stopped.
+     */
+    private boolean shouldRefresh() {
         return !closed
                 || (callbacks.filter(LeadCallbacks::isRunning).isPresent() && closeEndsNanos - clock.nanos() > 0);
     }
 
     private void refreshLoop() {
-        while (follows()) {
+        while (shouldRefresh()) {
             try {
                 agent.follow(job, callbacks.isPresent(), this::onAnswer);
             } catch (IOException e) {
@@ -296,7 +306,7 @@ public final class Lease implements AutoCloseable {
             agent.close();
         }
         callbacks.ifPresentOrElse(one -> one.changed(next), () -> agent.handled(leadingToken()));
-        return follows();
+        return shouldRefresh();
     }
 
     /**
@@ -306,20 +316,20 @@ public final class Lease implements AutoCloseable {
      */
     @Override
     public void close() {
-        Duration limit;
+        Duration timeout;
         synchronized (this) {
             if (closed) {
                 return;
             }
-            limit = CLOSE_TIMEOUT.plusNanos(Math.max(term.graceNanos(), term.endsNanos() - clock.nanos()));
-            closeEndsNanos = clock.nanos() + limit.toNanos();
+            timeout = CLOSE_TIMEOUT.plusNanos(Math.max(term.graceNanos(), term.endsNanos() - clock.nanos()));
+            closeEndsNanos = clock.nanos() + timeout.toNanos();
             closed = true;
             term = State.NONE;
         }
         // the work can't wait for its own end
         boolean waits = work.filter(LeaderWork::runsOnThisThread).isEmpty();
-        callbacks.ifPresentOrElse(one -> one.close(waits ? limit : Duration.ZERO), agent::close);
-        if (!follows()) {
+        callbacks.ifPresentOrElse(one -> one.close(waits ? timeout : Duration.ZERO), agent::close);
+        if (!shouldRefresh()) {
             refreshThread.interrupt();
         }
     }

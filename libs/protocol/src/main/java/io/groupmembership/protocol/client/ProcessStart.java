@@ -24,7 +24,7 @@ record ProcessStart(long parent, long startedNanos) {
     private static final int STARTED = 22 - 3;
     private static final int MAX_ANCESTORS = 64;
 
-    /** Empty if the system does not provide it. */
+    /** Returns when this process's container was started; empty if the system does not provide it. */
     static Optional<Long> ofContainer() {
         return ofContainer(Path.of("/proc"));
     }

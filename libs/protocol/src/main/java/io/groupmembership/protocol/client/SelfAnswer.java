@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 record SelfAnswer(String state, long incarnation, long leaseEndsNanos, String clock, boolean leader) {
     private static final String MEMBER = "member";
 
-    /** Empty if the answer has no lease, or is invalid. */
+    /** Parses the agent's answer. Returns empty if the answer has no lease, or is invalid. */
     static Optional<SelfAnswer> read(String json) {
         Optional<String> state = field(json, "state", "\"([a-z]+)\"");
         Optional<String> incarnation = field(json, "incarnation", "(\\d{1,18})");

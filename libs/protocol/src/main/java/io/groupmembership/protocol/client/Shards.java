@@ -37,7 +37,9 @@ public final class Shards implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Is told when this process gains and loses a shard. All calls are on one thread that belongs to this class. */
+    /**
+     * Receives a call when this process gains or loses a shard. All calls are on one thread that belongs to this class.
+     */
     public interface Handler {
         /**
          * Start the shard's work on another thread, and return. If this throws an exception, {@link #stop} is called.
@@ -84,7 +86,8 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * The same for a process that takes only so many shards. With 1, a group of K shards has K active members.
+     * Creates an instance for a process that takes at most {@code maxShards} shards. With 1, a group of K shards has K
+     * active members.
      *
      * @throws IllegalArgumentException unless {@code maxShards} is 1 to 65,536
      */
@@ -265,7 +268,10 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Also returns at the end of the lease, if a shard is started, and in time for each retry. */
+    /**
+     * Waits for a different answer. Also returns at the end of the lease, if a shard is started, and in time for each
+     * retry.
+     */
     private synchronized void awaitOtherThan(ShardsAnswer answer) throws InterruptedException {
         while (!closed
                 && !latest.isNewerThan(answer)

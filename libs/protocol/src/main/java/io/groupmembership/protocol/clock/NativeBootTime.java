@@ -35,7 +35,10 @@ final class NativeBootTime implements LeaseClock {
         static final Object NULL = ForeignFunctions.nullAddress();
     }
 
-    /** Empty on other systems, before Java 23, and without native access, because the runtime would warn or refuse. */
+    /**
+     * Opens the clock. Returns empty on other systems, before Java 23, and without native access, because the runtime
+     * would warn or refuse.
+     */
     static Optional<LeaseClock> open() {
         if (!System.getProperty("os.name").equals("Linux") || !ForeignFunctions.isUsable()) {
             return Optional.empty();

@@ -15,7 +15,7 @@ final class UptimeFile implements LeaseClock {
     private static final String PATH = "/proc/uptime";
     private static final int MAX_BYTES = 64;
 
-    /** Not a channel, because an interrupt of the reading thread would close that for all threads. */
+    /** This is not a channel, because an interrupt of the reading thread would close that for all threads. */
     private final RandomAccessFile file;
 
     private final byte[] text = new byte[MAX_BYTES];
@@ -24,7 +24,7 @@ final class UptimeFile implements LeaseClock {
         this.file = file;
     }
 
-    /** Empty if there is no such file, or it has another format. */
+    /** Opens the clock. Returns empty if there is no such file, or it has another format. */
     static Optional<LeaseClock> open() {
         try {
             UptimeFile uptime = new UptimeFile(new RandomAccessFile(PATH, "r"));

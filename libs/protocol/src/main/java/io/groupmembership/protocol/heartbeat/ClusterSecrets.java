@@ -81,7 +81,7 @@ public final class ClusterSecrets {
         return secrets.get(secrets.size() - 1);
     }
 
-    /** The same secrets, with another one in use; its key id must be one of them. */
+    /** Returns the same secrets, with another one in use; its key id must be one of them. */
     public ClusterSecrets using(int keyId) {
         ClusterSecret chosen = find(keyId).orElseThrow();
         List<ClusterSecret> ordered = new ArrayList<>(secrets);

@@ -35,7 +35,7 @@ public record RequestProof(String memberId, long incarnation, int keyId, String 
         return new RequestProof(memberId, incarnation, key.id(), bodyHash, seal(key, method, target, bodyHash));
     }
 
-    /** Empty if the header's value is malformed. */
+    /** Parses a proof. Returns empty if the header's value is malformed. */
     public static Optional<RequestProof> parse(String value) {
         Matcher words = TEXT.matcher(value);
         return words.matches()

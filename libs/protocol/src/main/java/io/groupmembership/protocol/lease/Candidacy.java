@@ -14,7 +14,7 @@ import java.util.Set;
  *       {@link Promises}.
  *   <li>A leader that is held back, or steps down, retires its token: it never leads with that token again. So a late
  *       request that names the token does no harm.
- *   <li>It gives up a retired token, or says goodbye, only when no promise is left and the run of its own command is
+ *   <li>It gives up a retired token, or leaves, only when no promise is left and the run of its own command is
  *       over. Until then, a promise can be prolonged for a reader that is still stopping.
  *   <li>A member without a token that is not held back asks for a new one. A missing application holds it back too.
  *   <li>A view of a later recovery epoch voids the incarnation, because the cluster may have lost views that this agent

@@ -45,7 +45,7 @@ public class CommandDeadline {
         stop(nowNanos, 0);
     }
 
-    /** The same, with a grace time if that is longer. */
+    /** Like {@link #stop(long)}, but uses the grace time if that is longer than the stop time. */
     public void stop(long nowNanos, long graceNanos) {
         if (!isStopping(nowNanos)) {
             graceEndsNanos = OptionalLong.of(nowNanos + Math.max(graceNanos, killAtNanos - terminateAtNanos));

@@ -18,11 +18,11 @@ public class GrantedLease {
     private long endNanos;
     private boolean promised;
 
-    /** For a member that was never confirmed in this incarnation. */
+    /** Creates the lease for a member that was never confirmed in this incarnation. */
     public GrantedLease() {}
 
     /**
-     * For a member that had another monitor.
+     * Creates the lease for a member that had another monitor.
      *
      * @param takenOverNanos the time at which the change of monitors was applied here
      * @param nodeLeaseNanos A

@@ -50,7 +50,7 @@ public record OwnState(
     /** The {@link #fingerprint} of an idle member after its removal. It is even, so it matches no state. */
     public static final long REMOVED = 2;
 
-    /** For a member that is not known to be idle. */
+    /** Creates the state for a member that is not known to be idle. */
     public OwnState(
             long view,
             long incarnation,
@@ -95,7 +95,7 @@ public record OwnState(
         return idle ? bits : NEEDS_STREAM;
     }
 
-    /** For an incarnation that is not in the view. */
+    /** Returns the state for an incarnation that is not in the view. */
     public static OwnState absent(long view, long successor, @Nullable String reason, @Nullable Boolean wasDrained) {
         return new OwnState(
                 view, successor, reason, false, false, false, 0, false, false, false, false, wasDrained, null);

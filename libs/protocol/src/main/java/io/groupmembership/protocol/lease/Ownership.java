@@ -193,8 +193,8 @@ public class Ownership {
     }
 
     /**
-     * For the agent's own command, whose processes are killed before the lease ends. Its promises never run out,
-     * because a recalled process lives as long as the lease if the agent is frozen.
+     * Returns the answer for the agent's own command, whose processes are killed before the lease ends. Its promises
+     * never run out, because a recalled process lives as long as the lease if the agent is frozen.
      *
      * @param running the grants that still have a process
      */
@@ -268,7 +268,7 @@ public class Ownership {
         setCapacity(0);
     }
 
-    /** After the {@link #end}, whether the reader may still work on a shard. A goodbye must wait for that. */
+    /** After the {@link #end}, whether the reader may still work on a shard. Leaving must wait for that. */
     public boolean isHeld(long nowNanos) {
         expire(nowNanos);
         return !holds.isEmpty();

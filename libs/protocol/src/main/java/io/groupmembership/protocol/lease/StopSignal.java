@@ -14,7 +14,7 @@ public enum StopSignal {
     USR2(12),
     WINCH(28);
 
-    /** For a message. */
+    /** The names of the signals, for use in messages. */
     public static final String NAMES = "TERM, INT, QUIT, HUP, USR1, USR2 or WINCH";
 
     private final int number;
@@ -23,7 +23,7 @@ public enum StopSignal {
         this.number = number;
     }
 
-    /** In any letter case, with or without SIG. */
+    /** Parses a signal's name, in any letter case, with or without SIG. */
     public static Optional<StopSignal> named(String text) {
         String name = text.toUpperCase(Locale.ROOT);
         return Arrays.stream(values())

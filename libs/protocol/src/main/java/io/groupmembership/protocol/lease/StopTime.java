@@ -14,7 +14,7 @@ package io.groupmembership.protocol.lease;
 public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
     private static final long MARGIN_NANOS = 250_000_000;
 
-    /** With the nodes' default settings: a node timeout, a tick, an election and a commit. */
+    /** How long a takeover lasts with the nodes' default settings: a node timeout, a tick, an election and a commit. */
     private static final long TAKEOVER_NANOS = 3_800_000_000L;
 
     private static final long MAX_SPARE_NANOS = 10_000_000_000L;
@@ -39,20 +39,20 @@ public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
         return new StopTime(requestedNanos, marginNanos, roomNanos, fit);
     }
 
-    /** The same time for a member with three seats, whose lease a node's death does not shorten. */
+    /** Returns the same time for a member with three seats, whose lease a node's death does not shorten. */
     public StopTime withSeats() {
         return fit == Fit.TIGHT ? new StopTime(nanos, marginNanos, roomNanos, Fit.SAFE) : this;
     }
 
     /**
-     * For a command that shares a CPU limit with its launcher, which may then be late. The margin gets the time that a
-     * node's death does not need.
+     * Widens the margin for a command that shares a CPU limit with its launcher, which may then be late. The margin
+     * gets the time that a node's death does not need.
      */
     public StopTime withWideMargin() {
         return withWideMargin(MAX_SPARE_NANOS);
     }
 
-    /** The same, but it grows by this much at most. */
+    /** Widens the margin by at most the given time. */
     public StopTime withWideMargin(long mostNanos) {
         long spareNanos = Math.max(0, Math.min(safeNanos() - nanos, mostNanos));
         return new StopTime(nanos, marginNanos + spareNanos, roomNanos - spareNanos, fit);

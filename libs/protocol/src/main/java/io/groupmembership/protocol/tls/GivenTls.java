@@ -59,7 +59,7 @@ public final class GivenTls {
         given.use(authorities, new TlsMaterial.Identity(List.copyOf(chain), key));
     }
 
-    /** The same for a certificate that one of the CAs has signed directly. */
+    /** Uses a certificate that one of the CAs has signed directly. */
     public void use(PrivateKey key, X509Certificate certificate, List<X509Certificate> authorities) {
         use(key, List.of(certificate), authorities);
     }
@@ -70,8 +70,8 @@ public final class GivenTls {
     }
 
     /**
-     * For a client that calls servers at addresses that are not in their certificates. It checks the group in the
-     * certificate instead.
+     * Returns a context for a client that calls servers at addresses that are not in their certificates. It checks the
+     * group in the certificate instead.
      *
      * @param peerGroups the accepted groups: organizations (O) of the subject
      */

@@ -17,7 +17,7 @@ public final class HandshakeFailure {
     private HandshakeFailure() {}
 
     /**
-     * Empty if TLS is not the cause.
+     * Describes a failed handshake. Returns empty if TLS is not the cause.
      *
      * @param failure the client's exception
      * @param authorities the file of CAs that the client trusts

@@ -62,7 +62,7 @@ public final class ReloadingTls {
         return new ReloadingTls(new FileMaterialSource(files, onFailure, nanos));
     }
 
-    /** For clients and servers; trusts every certificate signed by the CAs. */
+    /** Returns a context for clients and servers, which trusts every certificate signed by the CAs. */
     public SSLContext sslContext() {
         return sslContext(Set.of());
     }
@@ -94,13 +94,13 @@ public final class ReloadingTls {
         return parameters;
     }
 
-    /** For libraries that create their own context. */
+    /** Returns the key manager, for libraries that create their own context. */
     public X509ExtendedKeyManager keyManager() {
         return keyManager;
     }
 
     /**
-     * For libraries that create their own context.
+     * Returns a trust manager, for libraries that create their own context.
      *
      * @param peerGroups as in {@link #sslContext(Set)}
      */

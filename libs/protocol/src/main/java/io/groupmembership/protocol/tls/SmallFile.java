@@ -8,7 +8,9 @@ import java.nio.file.Path;
 
 /** Reads files that are small unless they are the wrong ones. */
 public final class SmallFile {
-    /** More than the largest token that Kubernetes or an identity provider issues. */
+    /**
+     * The size limit of a token file. It is more than the largest token that Kubernetes or an identity provider issues.
+     */
     public static final int MOST_TOKEN_KIB = 16;
 
     private static final int MAX_PEM_KIB = 1024;

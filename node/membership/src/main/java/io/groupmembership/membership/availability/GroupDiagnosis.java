@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the work of a group is being done, and if not, why. Every group has a leader, but many don't use it.
- * So a problem with the lead is critical only if the group shows that it does.
+ * So a problem with the lead is critical only if the group shows that it uses its leader.
  *
- * <p>The state does not record when a problem began, so each has the latest time at which it can have begun.
+ * <p>The state does not record when a problem began, so each problem reports its latest possible start.
  *
  * @param reports the silent and the disconnected members, by incarnation
  * @param formatTime turns seconds since 1970 into a time of the API
@@ -59,17 +59,17 @@ public record GroupDiagnosis(
     public List<GroupProblem> problems() {
         Optional<ShardSummary> shards = state.shardSummary(group).filter(ShardSummary::hasShards);
         Optional<GroupProblem> lead = state.leader(group)
-                .map(leader -> ofLeader(leader, shards.isPresent()))
-                .orElseGet(() -> withoutLeader(shards.isPresent()))
-                .or(this::ofFailedWork);
-        return Stream.concat(lead.stream(), shards.flatMap(this::ofShards).stream())
+                .map(leader -> leaderProblem(leader, shards.isPresent()))
+                .orElseGet(() -> noLeaderProblem(shards.isPresent()))
+                .or(this::failedWorkProblem);
+        return Stream.concat(lead.stream(), shards.flatMap(this::shardProblem).stream())
                 .toList();
     }
 
-    private Optional<GroupProblem> ofLeader(Member leader, boolean hasShards) {
+    private Optional<GroupProblem> leaderProblem(Member leader, boolean hasShards) {
         return Optional.of(leader)
                 .filter(Member::hasLease)
-                .flatMap(_ -> ofMember(leader).or(() -> ofEligibility(leader)))
+                .flatMap(_ -> memberCause(leader).or(() -> eligibilityCause(leader)))
                 .map(cause -> problem(
                         LEAD,
                         cause.stops && usesLead(leader, hasShards) ? CRITICAL : WARNING,
@@ -83,7 +83,7 @@ public record GroupDiagnosis(
      * Reports a recent failure of a leader's work. This is only a warning, because the member may do other work, and
      * the lead may have moved on.
      */
-    private Optional<GroupProblem> ofFailedWork() {
+    private Optional<GroupProblem> failedWorkProblem() {
         return state.terms(group).reversed().stream()
                 .takeWhile(term -> term.end() == null || nowMillis - term.end().atMillis() < FAILURE_SHOWN_MILLIS)
                 .filter(term -> state.member(group, term.memberId())
@@ -105,7 +105,7 @@ public record GroupDiagnosis(
         return terms.isEmpty() ? 0 : terms.getLast().sinceMillis();
     }
 
-    private Optional<GroupProblem> withoutLeader(boolean hasShards) {
+    private Optional<GroupProblem> noLeaderProblem(boolean hasShards) {
         List<Member> agents = members().filter(Member::hasLease).toList();
         if (agents.isEmpty()) {
             return Optional.empty();
@@ -126,7 +126,7 @@ public record GroupDiagnosis(
                 || (report != null && report.availability() == Availability.WAITS_FOR_LEAD);
     }
 
-    private Optional<Cause> ofMember(Member member) {
+    private Optional<Cause> memberCause(Member member) {
         Report report = reports.get(member.incarnation());
         Member.Revocation revoked = member.revocation();
         if (report == null && revoked == null) {
@@ -151,7 +151,7 @@ public record GroupDiagnosis(
         });
     }
 
-    private Optional<Cause> ofEligibility(Member leader) {
+    private Optional<Cause> eligibilityCause(Member leader) {
         if (leader.eligibility().yields() || leader.eligibility().drained()) {
             String transferee = members()
                     .filter(one -> one.leadOrder() > leader.leadOrder())
@@ -166,10 +166,10 @@ public record GroupDiagnosis(
                 : Optional.empty();
     }
 
-    private Optional<GroupProblem> ofShards(ShardSummary shards) {
+    private Optional<GroupProblem> shardProblem(ShardSummary shards) {
         Stream<GroupProblem> ofOwners = shards.takers().stream()
                 .filter(taker -> taker.held() > 0)
-                .flatMap(owner -> ofMember(owner.member()).stream()
+                .flatMap(owner -> memberCause(owner.member()).stream()
                         .map(cause -> problem(
                                 SHARDS,
                                 cause.stops ? CRITICAL : WARNING,
@@ -178,11 +178,11 @@ public record GroupDiagnosis(
                                         + cause.detail,
                                 owner.member().incarnation(),
                                 cause.sinceMillis)));
-        return Stream.concat(ofOwners, ofTable(shards).stream())
+        return Stream.concat(ofOwners, shardTableProblem(shards).stream())
                 .min(Comparator.comparing(one -> !one.severity().equals(CRITICAL)));
     }
 
-    private Optional<GroupProblem> ofTable(ShardSummary shards) {
+    private Optional<GroupProblem> shardTableProblem(ShardSummary shards) {
         int free = shards.count() - shards.owned();
         if (free == 0 && shards.recalled() == 0) {
             return Optional.empty();

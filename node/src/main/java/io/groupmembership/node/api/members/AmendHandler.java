@@ -6,7 +6,7 @@ import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
-import io.groupmembership.node.access.OutageRights;
+import io.groupmembership.node.access.HeartbeatKeyRights;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.StateReader;
 import io.groupmembership.node.api.state.StateWriter;
@@ -57,7 +57,7 @@ class AmendHandler {
     CompletableFuture<AmendResponse> amend(RoutingContext http, GroupKey group, String memberId) {
         OptionalLong incarnation = IncarnationParameters.parse(http, "incarnation");
         AmendRequest request = CollectedBody.json(http, AmendRequest.class);
-        outage.checkBody(http, OutageRights.onlyGivesUp(request));
+        outage.checkBody(http, HeartbeatKeyRights.onlyGivesUp(request));
         Long failedToken = request.failedToken();
         if (failedToken != null) {
             return recordFailure(

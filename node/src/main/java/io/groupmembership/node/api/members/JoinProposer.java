@@ -20,7 +20,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes one admitted join request to the log, where {@code MemberRules} decides it. {@link JoinFallbacks} takes over
+ * Writes one admitted join request to the log, where {@code MemberRules} decides it.
+ * {@link LegacyJoinFallbacks} takes over
  * if the cluster's format level is too low for a command.
  *
  * @param bound the request's joiners, with each pod bound to the current run of its application
@@ -109,7 +110,7 @@ record JoinProposer(
         });
     }
 
-    private JoinFallbacks fallbacks() {
-        return new JoinFallbacks(replica, writes, request, key);
+    private LegacyJoinFallbacks fallbacks() {
+        return new LegacyJoinFallbacks(replica, writes, request, key);
     }
 }

@@ -3,8 +3,8 @@ package io.groupmembership.node.http.auth;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Caller;
+import io.groupmembership.node.access.HeartbeatKeyRights;
 import io.groupmembership.node.access.Operations;
-import io.groupmembership.node.access.OutageRights;
 import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.problem.Problems;
@@ -19,7 +19,7 @@ import java.util.Set;
 
 /**
  * Lets a member authenticate with its heartbeat key while the Kubernetes API server is unreachable, for the few
- * requests that {@link OutageRights} allows.
+ * requests that {@link HeartbeatKeyRights} allows.
  *
  * <p>{@link AccessGuard} admits such a request by its path and headers. A resource that changes a member must then call
  * {@link #checkBody}, because only the body shows whether the member merely gives something up.
@@ -47,7 +47,7 @@ public class HeartbeatKeyAccess {
         String name = match.parameters().getOrDefault("group", "");
         GroupKey group = new GroupKey(wanted.namespace(), name);
         return authenticProof(http, group)
-                .filter(proof -> OutageRights.allows(
+                .filter(proof -> HeartbeatKeyRights.allows(
                         match, wanted, http.queryParams().getAll("incarnation"), proof.memberId(), proof.incarnation()))
                 // no barrier: a change names the incarnation, and the state compares that again
                 .filter(proof -> replica.read(state -> isPresent(state, group, proof)))

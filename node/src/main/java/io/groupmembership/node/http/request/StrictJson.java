@@ -101,17 +101,17 @@ public final class StrictJson {
             throw e.getPath().isEmpty() ? Problems.malformedJson(wrongBody(json, e)) : mismatch(e);
         } catch (JsonMappingException e) {
             throw e.getPath().isEmpty()
-                    ? Problems.malformedJson(where(e))
-                    : Problems.invalidField(path(e), "can't be read: " + where(e));
+                    ? Problems.malformedJson(describeParseError(e))
+                    : Problems.invalidField(path(e), "can't be read: " + describeParseError(e));
         } catch (JsonProcessingException e) {
-            throw Problems.malformedJson(where(e));
+            throw Problems.malformedJson(describeParseError(e));
         } catch (IOException e) {
             throw Problems.malformedJson("the body is not JSON in UTF-8");
         }
     }
 
     private static String wrongBody(byte[] json, MismatchedInputException e) {
-        return json.length == 0 ? "the body is empty: it must be a JSON object" : where(e);
+        return json.length == 0 ? "the body is empty: it must be a JSON object" : describeParseError(e);
     }
 
     private static ProblemException mismatch(MismatchedInputException e) {
@@ -131,7 +131,7 @@ public final class StrictJson {
         return Problems.invalidField(path(e), "must be " + what);
     }
 
-    private static String where(JsonProcessingException e) {
+    private static String describeParseError(JsonProcessingException e) {
         JsonLocation location = e.getLocation();
         String place = location == null || location.getLineNr() < 0
                 ? ""

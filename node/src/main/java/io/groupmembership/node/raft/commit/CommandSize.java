@@ -15,7 +15,7 @@ final class CommandSize {
                         .mapToInt(j -> 16 + j.spec().packedBytes())
                         .sum();
             case Command.Remove remove -> 400 * remove.targets().size();
-            case Command.RevokeSuspected condemn -> 400 * condemn.members().size();
+            case Command.RevokeSuspected revoke -> 400 * revoke.members().size();
             case Command.MoveSeats move -> 64 + 480 * move.moves().size();
             case Command.KvPut put -> 64 + put.key().length() + put.value().length;
             case Command.KvDelete delete -> 64 + delete.key().length();

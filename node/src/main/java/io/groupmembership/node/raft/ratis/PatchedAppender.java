@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In Ratis 3.3.0, the commit index is sent with the next entry, or else with the next heartbeat. In a quiet cluster,
  * a follower would therefore see a change, and serve a read, up to half an election timeout late. (Ratis's appenders do
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
- * busy is lost.) Commits without {@link CommitUrgency} wait a few milliseconds for the next entry.
+ * busy is lost.) Commits without {@link CommitNotificationPolicy} wait a few milliseconds for the next entry.
  *
  * <p>It also carries out what {@link FollowerReconnectPolicy} and {@link LostReplyDetector} decide, and leaves
  * snapshots to {@link SnapshotSender}.
@@ -39,7 +39,7 @@ final class PatchedAppender extends GrpcLogAppender {
     private final SnapshotSender snapshots = new SnapshotSender(this);
     private final LostReplyDetector lostReply = new LostReplyDetector();
     private final AwaitForSignal signal;
-    private final CommitUrgency urgency;
+    private final CommitNotificationPolicy urgency;
     /**
      * Whether a new commit index waits for the next entry. Only the appender's thread changes this, and it checks for
      * work once more after clearing it.

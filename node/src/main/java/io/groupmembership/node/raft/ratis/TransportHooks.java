@@ -9,7 +9,7 @@ public interface TransportHooks {
         return (TransportHooks) division.getStateMachine();
     }
 
-    CommitUrgency urgency();
+    CommitNotificationPolicy urgency();
 
     InboundReachability reachability();
 

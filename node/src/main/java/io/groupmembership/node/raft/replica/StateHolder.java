@@ -25,7 +25,7 @@ public final class StateHolder {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final List<StateListener> listeners = new CopyOnWriteArrayList<>();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
-    /** Null while a snapshot is loaded, and if that has failed. */
+    /** The state is null while a snapshot is loaded, and if that has failed. */
     private @Nullable MembershipState state;
 
     private long appliedIndex = -1;

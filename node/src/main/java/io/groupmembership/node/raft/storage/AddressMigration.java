@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares a node's address with the Raft configuration on its volume, before Raft starts. The only node of a cluster
  * adopts a new address. Any other node only warns, because the configuration is not its own to change. A
- * {@link CopiedVolume} loses its members if its node is the only one, and is refused otherwise.
+ * {@link CrossNamespaceRestore} loses its members if its node is the only one, and is refused otherwise.
  *
  * <p>Ratis keeps the first address that it sees for a peer. So a node that is added later must never get a log entry
  * with the old address:
@@ -61,7 +61,7 @@ final class AddressMigration {
                 && peers.getFirst().peerId().equals(self.peerId())
                 && latest.get().getConfigurationEntry().getOldPeersCount() == 0;
         Optional<String> origin =
-                otherAddress(self, peers).flatMap(before -> CopiedVolume.originalNamespace(before, self));
+                otherAddress(self, peers).flatMap(before -> CrossNamespaceRestore.originalNamespace(before, self));
         if (!alone && origin.isPresent()) {
             throw new InvalidSetupException(
                     "this volume belongs to a cluster of several nodes in namespace " + origin.get()
@@ -121,7 +121,8 @@ final class AddressMigration {
         long lastIndex = stored.lastIndex();
         if (copied && stored.state().memberCount() > 0) {
             lastIndex++;
-            CopiedVolume.removeMembers(stored.state(), lastIndex, identity.nodeId(), System.currentTimeMillis());
+            CrossNamespaceRestore.removeMembers(
+                    stored.state(), lastIndex, identity.nodeId(), System.currentTimeMillis());
         }
         if (lastIndex >= 0) {
             SnapshotFile.write(group.resolve("sm"), stored.lastTerm(), lastIndex, stored.state());

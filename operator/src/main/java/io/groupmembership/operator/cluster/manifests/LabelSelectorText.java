@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class LabelSelectorText {
     private LabelSelectorText() {}
 
-    /** Empty if it matches everything. */
+    /** Formats the selector. The text is empty if it matches everything. */
     static String of(@Nullable LabelSelector selector) {
         if (selector == null) {
             return "";

@@ -144,7 +144,7 @@ final class NodeSecurity {
         return new KeyToPathBuilder().withKey(name).withPath(name).build();
     }
 
-    /** The same as the volume that Kubernetes mounts by default. */
+    /** Builds a volume like the one that Kubernetes mounts by default. */
     private static Volume kubernetes() {
         return new VolumeBuilder()
                 .withName("kubernetes")

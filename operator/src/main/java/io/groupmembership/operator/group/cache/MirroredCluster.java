@@ -21,7 +21,7 @@ public final class MirroredCluster {
     private final ClusterKey key;
     private volatile GroupMembershipCluster resource;
 
-    /** Only the namespaces that have reached their limit of members or groups. */
+    /** Holds only the namespaces that have reached their limit of members or groups. */
     private volatile Map<String, Map<NamespaceLimit, Long>> reached = Map.of();
 
     public MirroredCluster(GroupMembershipCluster resource) {

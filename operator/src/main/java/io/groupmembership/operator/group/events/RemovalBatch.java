@@ -23,7 +23,7 @@ record RemovalBatch(long view, SortedMap<String, Integer> countByReason, List<De
         first = List.copyOf(first);
     }
 
-    /** Empty if nobody was removed. */
+    /** Returns empty if nobody was removed. */
     static Optional<RemovalBatch> of(long view, List<Departure> departures) {
         SortedMap<String, Integer> counts = new TreeMap<>();
         for (Departure departure : departures) {

@@ -29,6 +29,6 @@ sealed interface WatchEvent {
             OptionalLong id)
             implements WatchEvent {}
 
-    /** Only an id: the whole state of a cluster without groups. */
+    /** An event with only an id, which is the whole state of a cluster without groups. */
     record NoGroups(OptionalLong id) implements WatchEvent {}
 }

@@ -48,7 +48,7 @@ public final class WorkQueue<K> {
         DELAYED,
         /** Like DELAYED, but only needs a check: a change makes it due earlier. */
         RECHECK,
-        /** Is being written. */
+        /** A write is in flight. */
         WRITING,
         /** Was written less than the gap ago, and has not changed since. */
         COOLDOWN

@@ -11,7 +11,7 @@ public enum AddressType {
         this.word = word;
     }
 
-    /** As written in Services and EndpointSlices. */
+    /** Returns the name as written in Services and EndpointSlices. */
     public String word() {
         return word;
     }

@@ -27,7 +27,7 @@ final class GroupHealth {
 
     /** Adds the state, the message and the roster to a status that already has the view and the conditions. */
     static GroupStatus addTo(GroupStatus status, GroupObservation observed) {
-        Roster roster = observed.roster();
+        MemberPodSummary roster = observed.roster();
         if (observed.reachability() == GroupObservation.Reachability.LOST
                 || observed.group().isEmpty()) {
             return status.toBuilder()
@@ -90,7 +90,7 @@ final class GroupHealth {
     }
 
     private static String state(
-            GroupSummary group, Roster roster, List<String> faults, Optional<WorkloadProblem> worst) {
+            GroupSummary group, MemberPodSummary roster, List<String> faults, Optional<WorkloadProblem> worst) {
         if (group.members() == 0) {
             return roster.pods() == 0 ? GroupState.EMPTY : GroupState.DOWN;
         }
@@ -103,7 +103,7 @@ final class GroupHealth {
     }
 
     private static List<String> faults(
-            GroupStatus status, GroupSummary group, Roster roster, List<WorkloadProblem> problems) {
+            GroupStatus status, GroupSummary group, MemberPodSummary roster, List<WorkloadProblem> problems) {
         List<String> faults = new ArrayList<>();
         if (group.members() == 0) {
             faults.add("the group has no members");
@@ -125,7 +125,7 @@ final class GroupHealth {
     }
 
     /** Counts the members by state, as in "members: 1 not ready, 2 drained"; empty if there are none. */
-    private static String states(Roster roster, boolean inTrouble) {
+    private static String states(MemberPodSummary roster, boolean inTrouble) {
         String counts = roster.states().entrySet().stream()
                 .filter(count -> count.getKey().isTrouble() == inTrouble)
                 .map(count -> count.getValue() + " " + count.getKey().words())

@@ -38,7 +38,7 @@ public record GroupObservation(
         GroupKey key,
         Optional<GroupSummary> group,
         Optional<Long> token,
-        Roster roster,
+        MemberPodSummary roster,
         List<WorkloadProblem> problems,
         boolean hasExpectedPods,
         Reachability reachability,

@@ -146,7 +146,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                     groups.isComplete() ? Optional.of(summary) : Optional.empty(),
                     leader.map(MirroredMember::leadOrder),
                     own.map(named -> roster(named, groups, pods, leader, problems, summary.members()))
-                            .orElse(Roster.EMPTY),
+                            .orElse(MemberPodSummary.EMPTY),
                     problems);
         });
         return new GroupObservation(
@@ -172,7 +172,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                 now);
     }
 
-    private Optional<Finding> findNetworkBlock(GroupKey key, List<PodInfo> pods, Roster roster) {
+    private Optional<Finding> findNetworkBlock(GroupKey key, List<PodInfo> pods, MemberPodSummary roster) {
         Set<String> out = roster.out().stream().map(PodOut::name).collect(Collectors.toSet());
         Set<String> silent = roster.listed().stream()
                 .filter(member -> MemberState.SILENT.words().equals(member.state()))
@@ -211,9 +211,12 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
     }
 
     private record ViewSnapshot(
-            Optional<GroupSummary> group, Optional<Long> token, Roster roster, List<WorkloadProblem> problems) {}
+            Optional<GroupSummary> group,
+            Optional<Long> token,
+            MemberPodSummary roster,
+            List<WorkloadProblem> problems) {}
 
-    private Roster roster(
+    private MemberPodSummary roster(
             GroupObject object,
             MirroredGroups groups,
             List<PodInfo> pods,
@@ -221,7 +224,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
             List<WorkloadProblem> problems,
             int members) {
         GroupKey key = object.key();
-        Roster.Builder roster = new Roster.Builder(
+        MemberPodSummary.Builder roster = new MemberPodSummary.Builder(
                 pods,
                 leader,
                 WorkloadProblem.makeLeaderUnavailable(problems),

@@ -13,7 +13,7 @@ public final class DurationAnnotation {
 
     private DurationAnnotation() {}
 
-    /** Empty if the annotation is absent. */
+    /** Parses the duration. Returns empty if the annotation is absent. */
     public static Optional<Duration> read(Map<String, String> annotations, String key) throws AdmissionDeniedException {
         String text = annotations.get(key);
         if (text == null) {

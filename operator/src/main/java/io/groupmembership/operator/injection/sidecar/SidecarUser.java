@@ -17,7 +17,7 @@ public final class SidecarUser {
 
     private SidecarUser() {}
 
-    /** Empty if Kubernetes chooses the user. */
+    /** Returns empty if Kubernetes chooses the user. */
     public static Optional<Long> of(Pod pod) {
         boolean chosen = isOnOpenShift(pod) && !isRoot(pod);
         return chosen ? Optional.empty() : Optional.of(NOBODY);

@@ -15,7 +15,7 @@ import java.util.Optional;
 public record PodRevision(String id, String workload, String name) {
     static final String ARGO_LABEL = "rollouts-pod-template-hash";
 
-    /** Empty for a pod that no roll-out replaces, such as that of a Job. */
+    /** Returns the pod's revision; empty for a pod that no roll-out replaces, such as that of a Job. */
     public static Optional<PodRevision> of(Pod pod) {
         boolean staysUp = Objects.requireNonNullElse(MemberPod.spec(pod).getRestartPolicy(), "Always")
                 .equals("Always");

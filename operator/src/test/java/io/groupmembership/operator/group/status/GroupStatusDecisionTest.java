@@ -50,7 +50,7 @@ final class GroupStatusDecisionTest {
 
     private static final class Facts {
         private Optional<GroupSummary> group = Optional.of(TWO);
-        private Roster roster = Roster.EMPTY;
+        private MemberPodSummary roster = MemberPodSummary.EMPTY;
         private List<WorkloadProblem> problems = List.of();
         private boolean awaited;
         private Reachability reach = Reachability.CONNECTED;
@@ -134,16 +134,18 @@ final class GroupStatusDecisionTest {
     @Test
     void theStateNamesWhatIsWrong() {
         facts.object = of(CLUSTER, false);
-        facts.roster = new Roster(List.of(), Map.of(MemberState.LEADING, 1), Optional.empty(), 2, 0, List.of());
+        facts.roster =
+                new MemberPodSummary(List.of(), Map.of(MemberState.LEADING, 1), Optional.empty(), 2, 0, List.of());
         assertThat(state()).isEqualTo("2/2 Healthy: members: 1 leading");
-        facts.roster = new Roster(List.of(), Map.of(MemberState.DRAINED, 1), Optional.empty(), 3, 1, List.of());
+        facts.roster =
+                new MemberPodSummary(List.of(), Map.of(MemberState.DRAINED, 1), Optional.empty(), 3, 1, List.of());
         assertThat(state()).isEqualTo("2/3 Degraded: 1 pod is out; members: 1 drained");
         facts.group = Optional.of(new GroupSummary(7, 2, List.of("a", "b"), Optional.empty()));
         assertThat(state()).startsWith("2/3 NoLeader: no member may lead");
         facts.group = Optional.of(EMPTIED);
-        facts.roster = new Roster(List.of(), Map.of(), Optional.empty(), 3, 3, List.of());
+        facts.roster = new MemberPodSummary(List.of(), Map.of(), Optional.empty(), 3, 3, List.of());
         assertThat(state()).isEqualTo("0/3 Down: the group has no members; 3 pods are out");
-        facts.roster = Roster.EMPTY;
+        facts.roster = MemberPodSummary.EMPTY;
         assertThat(state()).isEqualTo("0/0 Empty: the group has no members");
         facts.policy = new PolicyState.Refused(new Policy(100L, 2, 1), "too many heartbeats");
         assertThat(state()).isEqualTo("0/0 Refused: too many heartbeats");
@@ -168,7 +170,7 @@ final class GroupStatusDecisionTest {
     @Test
     void inAnOutageNothingIsClaimedButTheOldFieldsStay() {
         facts.object = of(CLUSTER, false);
-        facts.roster = new Roster(List.of(), Map.of(), Optional.empty(), 2, 0, List.of());
+        facts.roster = new MemberPodSummary(List.of(), Map.of(), Optional.empty(), 2, 0, List.of());
         facts.settle();
 
         facts.reach = Reachability.LOST;
@@ -186,7 +188,7 @@ final class GroupStatusDecisionTest {
         facts.settle();
 
         var moved = new CurrentGroup.MemberStatus("a", "leading", null, null, null, 3, 17L);
-        facts.roster = new Roster(List.of(moved, moved), Map.of(), Optional.empty(), 0, 0, List.of());
+        facts.roster = new MemberPodSummary(List.of(moved, moved), Map.of(), Optional.empty(), 0, 0, List.of());
 
         facts.settle();
         assertThat(facts.decide()).isEqualTo(Nothing.NO_RECHECK);

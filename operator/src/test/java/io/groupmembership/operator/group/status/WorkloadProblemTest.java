@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class WorkloadProblemTest {
 
-    private static final PodInfo RUNNING = RosterTest.pod(1, true, false, new ContainerState.Running());
-    private static final PodInfo UNREADY = RosterTest.pod(1, false, false, new ContainerState.Running());
+    private static final PodInfo RUNNING = MemberPodSummaryTest.pod(1, true, false, new ContainerState.Running());
+    private static final PodInfo UNREADY = MemberPodSummaryTest.pod(1, false, false, new ContainerState.Running());
 
     private List<RevisionStatus> revisions = List.of();
     private boolean runsWhileLeader = true;
@@ -47,7 +47,7 @@ class WorkloadProblemTest {
         assertThat(problems(RUNNING)).isEmpty();
         assertThat(problems()).containsExactly("Unavailable LeaderPodGone");
         assertThat(problems(UNREADY)).containsExactly("Unavailable LeaderNotReady");
-        assertThat(problems(RosterTest.pod(1, false, false, new ContainerState.Waiting("CrashLoopBackOff"))))
+        assertThat(problems(MemberPodSummaryTest.pod(1, false, false, new ContainerState.Waiting("CrashLoopBackOff"))))
                 .containsExactly("Unavailable LeaderNotRunning");
     }
 
@@ -74,7 +74,7 @@ class WorkloadProblemTest {
         var lead = new PodInfo.LeadInfo(
                 true, true, Optional.empty(), Optional.of(trial), false, 0, List.of(), Duration.ZERO, false, false, "");
 
-        assertThat(problems(RosterTest.pod(1, false, false, new ContainerState.Running(), lead)))
+        assertThat(problems(MemberPodSummaryTest.pod(1, false, false, new ContainerState.Running(), lead)))
                 .containsExactly("Healthy OnTrial");
     }
 

@@ -5,9 +5,9 @@ import java.util.List;
 
 /** The nodes of a cluster that clients may ask. */
 public interface Nodes {
-    /** For whatever has to happen; nothing here is about speed. */
+    /** The timeout of every wait. It is generous, because nothing here measures speed. */
     Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Of the nodes that run now. */
+    /** Returns the APIs of the nodes that run now. */
     List<NodeApi> apis();
 }

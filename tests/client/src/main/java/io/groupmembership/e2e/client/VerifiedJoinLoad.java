@@ -54,7 +54,7 @@ public final class VerifiedJoinLoad implements StartedResources.Part {
         this.nodes = List.copyOf(nodes);
     }
 
-    /** So many clients, each of which rests between two joins. */
+    /** Sets the number of clients, and how long each rests between two joins. */
     public VerifiedJoinLoad clients(int count, Duration restsFor) {
         clientCount = count;
         rest = restsFor;

@@ -3,7 +3,7 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,8 +117,8 @@ class ChartsIT {
         Kubernetes.docker("load", "-i", directory.resolve("1.tar").toString());
         Workstation.of(kubernetes, bin);
         Files.createSymbolicLink(bin.resolve("helm"), new Helm().program());
-        ManualFile.save(PAGE, "values.yaml", directory);
-        ManualFile.save(PAGE, "two-replicas/plugin.yaml", directory);
+        DocsExampleFile.save(PAGE, "values.yaml", directory);
+        DocsExampleFile.save(PAGE, "two-replicas/plugin.yaml", directory);
     }
 
     private String type(String commands) {

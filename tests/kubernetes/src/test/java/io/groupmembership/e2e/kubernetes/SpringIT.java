@@ -8,7 +8,7 @@ import io.groupmembership.client.KeyValues;
 import io.groupmembership.client.MembershipClient;
 import io.groupmembership.client.RefusedException;
 import io.groupmembership.protocol.Limits;
-import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +46,7 @@ class SpringIT {
         loadImage(directory);
         try (Namespace namespace = new Namespace("spring")) {
             namespace.apply(sample("cluster.yaml")).awaitReady("demo", 3);
-            namespace.apply(PAYMENTS).apply(ManualFile.read(PAGE, "shop.yaml"));
+            namespace.apply(PAYMENTS).apply(DocsExampleFile.read(PAGE, "shop.yaml"));
             namespace.awaitMembers("payments", 2);
             namespace.awaitMembers("shop", 1);
             String shop = pods(namespace, "shop").getFirst();
@@ -137,8 +137,8 @@ class SpringIT {
         String version = System.getProperty("gm.version");
         Files.writeString(
                 directory.resolve("pom.xml"),
-                ManualFile.read(PAGE, "pom.xml").replace(">VERSION<", ">" + version + "<"));
-        ManualFile.save(PAGE, "src/main/java/example/Shop.java", directory);
+                DocsExampleFile.read(PAGE, "pom.xml").replace(">VERSION<", ">" + version + "<"));
+        DocsExampleFile.save(PAGE, "src/main/java/example/Shop.java", directory);
         Kubernetes.run(
                 Namespace.TIMEOUT,
                 Kubernetes.HOME.resolve("tests/kubernetes/spring-image").toString(),

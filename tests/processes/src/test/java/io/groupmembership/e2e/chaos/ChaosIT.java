@@ -3,7 +3,7 @@ package io.groupmembership.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.e2e.client.AgedState;
+import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.leaders.Candidates;
 import io.groupmembership.e2e.processes.Listener;
@@ -66,7 +66,7 @@ class ChaosIT {
     private static LinearizabilityChecker judge;
     private static List<Candidates> groups;
     private static NodeMemoryUsage strain;
-    private static AgedState aged;
+    private static AgedClusterFixture aged;
 
     /** Where the aged members answer. */
     @AutoClose
@@ -78,7 +78,7 @@ class ChaosIT {
         rig = ChaosCluster.startAsPods(directory);
         strain = rig.watchStrain();
         site = new Listener(InetAddress.getByName(rig.network.here()), 0);
-        aged = new AgedState(rig, site.address()).age(1).fill(FILLED);
+        aged = new AgedClusterFixture(rig, site.address()).age(1).fill(FILLED);
         await("a new node needs a snapshot").atMost(ChaosCluster.REPAIR_TIMEOUT).until(() -> {
             aged.rewrite();
             return rig.hasPurged(0);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.StartedResources;
-import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +93,7 @@ class BalancersIT {
     private static void save(String file) throws IOException {
         Files.writeString(
                 directory.resolve(file),
-                ManualFile.read(PAGE, file)
+                DocsExampleFile.read(PAGE, file)
                         .replace("retries 2", "retries 0")
                         .replace("proxy_next_upstream error timeout", "proxy_next_upstream off"));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.LocalPorts;
-import io.groupmembership.e2e.client.AgedState;
+import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.StartedResources;
@@ -29,7 +29,8 @@ class BudgetIT {
             ProcessCluster cluster = ProcessCluster.create(directory.resolve("cluster"), "-Xmx384m")
                     .startAll();
             NodeApi follower = cluster.api(cluster.followers().getFirst());
-            AgedState aged = new AgedState(cluster, listener.address()).age(0.4).fill(1);
+            AgedClusterFixture aged =
+                    new AgedClusterFixture(cluster, listener.address()).age(0.4).fill(1);
             assertThat(aged.refused())
                     .as("values of a full store that found no room")
                     .isZero();

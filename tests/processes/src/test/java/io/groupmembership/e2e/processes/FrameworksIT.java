@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.FreePorts;
-import io.groupmembership.testing.ManualFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
@@ -103,8 +103,8 @@ class FrameworksIT {
     void aSpringApplicationStartsAndRunsItsMethodOnlyOnTheLeader(String boot, String cloud, @TempDir Path project)
             throws Exception {
         assertThat(Files.readString(SPRING)).contains("Spring Boot 3.5 to 4.2");
-        String pom = replace(ManualFile.read(SPRING, "pom.xml"), ">4.2.0<", ">" + boot + "<");
-        Path shop = ManualFile.save(SPRING, "src/main/java/example/Shop.java", project);
+        String pom = replace(DocsExampleFile.read(SPRING, "pom.xml"), ">4.2.0<", ">" + boot + "<");
+        Path shop = DocsExampleFile.save(SPRING, "src/main/java/example/Shop.java", project);
         if (cloud.equals("none")) {
             pom = pom.replaceAll(".*org\\.springframework\\.cloud.*\n", "");
             Files.writeString(shop, WITHOUT_CLOUD);
@@ -158,7 +158,7 @@ class FrameworksIT {
     /** The page's scheduled method is due every second here, and returns only when the standard input ends. */
     private static void build(Path project, String pom, Path page) throws IOException, InterruptedException {
         Files.writeString(project.resolve("pom.xml"), replace(pom, ">VERSION<", ">" + ourProperty("revision") + "<"));
-        Path report = ManualFile.save(page, REPORT, project);
+        Path report = DocsExampleFile.save(page, REPORT, project);
         String often = replace(Files.readString(report), "\"1m\"", "\"1s\"");
         Files.writeString(report, replace(often, "// the work", "new java.util.Scanner(System.in).hasNext();"));
         Files.createDirectory(project.resolve("libraries"));

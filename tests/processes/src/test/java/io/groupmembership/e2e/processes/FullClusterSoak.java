@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.LocalPorts;
-import io.groupmembership.e2e.client.AgedState;
+import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
@@ -52,7 +52,8 @@ class FullClusterSoak {
         try (Listener listener = new Listener()) {
             up();
             Nodes nodes = () -> running.stream().map(this::api).toList();
-            AgedState aged = new AgedState(nodes, listener.address()).age(share).fill(share);
+            AgedClusterFixture aged =
+                    new AgedClusterFixture(nodes, listener.address()).age(share).fill(share);
             LargeMembers ballast = new LargeMembers(api(1), listener.address());
             var _ = ballast.joinUpTo(share == 1 ? Limits.DEFAULT_MAX_MEMBERS : 7_200);
 
@@ -127,7 +128,7 @@ class FullClusterSoak {
     }
 
     /** Only a node that was added later can be the survivor. */
-    private void recover(AgedState aged) throws Exception {
+    private void recover(AgedClusterFixture aged) throws Exception {
         // without gm up, nothing restarts the others
         List<String> survivor = process(4)
                 .info()

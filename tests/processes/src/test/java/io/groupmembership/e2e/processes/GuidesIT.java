@@ -3,7 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.e2e.client.StartedResources;
-import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class GuidesIT {
     @Test
     void aWorkerRunsInOnePlaceBehindHaproxy() throws Exception {
         Path page = DOCS.resolve("singleton-worker.md");
-        ManualFile.save(page, "haproxy.cfg", directory);
+        DocsExampleFile.save(page, "haproxy.cfg", directory);
 
         type(page, "Start it on each machine", "Fence its writes", "Check that it works", "Send requests to it");
     }
@@ -57,7 +57,7 @@ class GuidesIT {
         install(directory, page, "python", Toolchains.pipSettings(), "worker.py");
 
         leadsAndStops(page, "snakes", "venv/bin/python worker.py");
-        ManualFile.save(DOCS.resolve("shards.md"), "shards.py", directory);
+        DocsExampleFile.save(DOCS.resolve("shards.md"), "shards.py", directory);
         type(DOCS.resolve("shards.md"), "In your own code");
     }
 
@@ -75,7 +75,7 @@ class GuidesIT {
     static void install(Path directory, Path page, String language, Map<String, String> settings, String... programs)
             throws Exception {
         for (String program : programs) {
-            assertThat(Files.readAllLines(ManualFile.save(page, program, directory)))
+            assertThat(Files.readAllLines(DocsExampleFile.save(page, program, directory)))
                     .hasSizeLessThan(30);
         }
         String pack = BuildHome.PATH.resolve("deploy/packages/sources").toString();

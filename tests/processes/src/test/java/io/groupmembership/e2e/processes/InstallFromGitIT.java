@@ -2,8 +2,8 @@ package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.FreePorts;
-import io.groupmembership.testing.ManualFile;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ class InstallFromGitIT {
     @Test
     void goFetchesTheModule() throws Exception {
         Path page = BuildHome.PATH.resolve("docs/go.md");
-        ManualFile.save(page, "worker.go", application);
+        DocsExampleFile.save(page, "worker.go", application);
         Toolchains.run(application, "go", "mod", "init", "worker");
         // Go insists on https, which git translates. Neither may reach a network, or change the user's settings
         Map<String, String> settings = Map.of(

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
-import io.groupmembership.testing.ManualFile;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ class ServersIT {
         Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
         for (String name : List.of("reports.py", "poller.py", "cache/main.go")) {
             // so that a short overlap shows
-            Path file = ManualFile.save(PAGE, name, directory);
+            Path file = DocsExampleFile.save(PAGE, name, directory);
             Files.writeString(
                     file,
                     Files.readString(file)

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.client.KeyValues;
-import io.groupmembership.e2e.client.AgedState;
+import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
@@ -80,11 +80,11 @@ class UpgradeSoak {
     /** Where members without an agent answer. */
     private final Listener site;
 
-    private final AgedState aged;
+    private final AgedClusterFixture aged;
 
     UpgradeSoak() throws IOException {
         site = new Listener();
-        aged = new AgedState(all, site.address());
+        aged = new AgedClusterFixture(all, site.address());
     }
 
     @AfterEach

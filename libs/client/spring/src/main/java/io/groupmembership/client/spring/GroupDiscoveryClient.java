@@ -35,7 +35,7 @@ public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseabl
         this.secure = secure;
     }
 
-    /** For nodes that accept anonymous requests. */
+    /** Creates a client for nodes that accept anonymous requests. */
     public GroupDiscoveryClient(List<URI> servers, String namespace, boolean secure) {
         this(MembershipClient.builder().servers(servers).namespace(namespace).build(), secure);
     }
@@ -82,7 +82,7 @@ public final class GroupDiscoveryClient implements DiscoveryClient, AutoCloseabl
     /** Why groups are not followed now, by their names. */
     Map<String, String> problems() {
         Map<String, String> problems = new TreeMap<>();
-        watches.forEach((group, watch) -> watch.problem().ifPresent(why -> problems.put(group, why)));
+        watches.forEach((group, watch) -> watch.problem().ifPresent(reason -> problems.put(group, reason)));
         return problems;
     }
 

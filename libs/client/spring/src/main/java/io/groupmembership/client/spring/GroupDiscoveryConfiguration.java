@@ -20,7 +20,7 @@ import org.springframework.context.annotation.PropertySource;
         beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration")
 @ConditionalOnClass(name = "org.springframework.cloud.client.discovery.DiscoveryClient")
 @ConditionalOnDiscoveryEnabled
-@Conditional(OnClusterKnown.class)
+@Conditional(ClusterConfiguredCondition.class)
 @Import(GroupMembershipConfiguration.class)
 @PropertySource("classpath:io/groupmembership/client/spring/defaults.properties")
 public class GroupDiscoveryConfiguration {

@@ -45,7 +45,7 @@ public record GroupDiscoveryProperties(
         this(urls(servers, ca != null), namespace, secure, agent, ca, certificate, key, tokenFile);
     }
 
-    /** Without an agent, TLS or a token. */
+    /** Creates properties without an agent, TLS or a token. */
     public GroupDiscoveryProperties(@Nullable List<URI> servers, @Nullable String namespace, boolean secure) {
         this(servers, namespace, secure, null, null, null, null, null);
     }

@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
  * health indicator exists only in a pod, or if nodes or an agent are set.
  */
 @AutoConfiguration
-@Conditional(OnClusterKnown.OrNotDisabled.class)
+@Conditional(ClusterConfiguredCondition.OrNotDisabled.class)
 @EnableConfigurationProperties(GroupDiscoveryProperties.class)
 public class GroupMembershipConfiguration {
     @Bean
@@ -42,7 +42,7 @@ public class GroupMembershipConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @Conditional(OnClusterKnown.class)
+    @Conditional(ClusterConfiguredCondition.class)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     static class Health {
         @Bean

@@ -21,8 +21,8 @@ final class LeadEvents {
         Thread.currentThread().setContextClassLoader(source.getClassLoader());
         List<Throwable> failures = new ArrayList<>();
         for (ApplicationContext context = source; context != null; context = context.getParent()) {
-            if (context instanceof AbstractApplicationContext usual) {
-                multicaster(usual, failures).multicastEvent(new PayloadApplicationEvent<>(source, payload));
+            if (context instanceof AbstractApplicationContext abstractContext) {
+                multicaster(abstractContext, failures).multicastEvent(new PayloadApplicationEvent<>(source, payload));
             } else {
                 context.publishEvent(payload);
                 break;

@@ -90,8 +90,8 @@ public final class Leadership implements SmartLifecycle {
     @Override
     public synchronized void start() {
         // without a setting, the agent at the default port may be that of another member
-        boolean isGuessed =
-                context.containsBean("groupMembershipClient") && !OnClusterKnown.holdsIn(context.getEnvironment());
+        boolean isGuessed = context.containsBean("groupMembershipClient")
+                && !ClusterConfiguredCondition.holdsIn(context.getEnvironment());
         if (client.agent().isEmpty() || isGuessed) {
             LOG.warn(
                     "this application never leads, because it knows no agent: start gm join with --listen, or set"

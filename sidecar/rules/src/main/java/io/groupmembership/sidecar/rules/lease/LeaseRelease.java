@@ -45,11 +45,11 @@ public class LeaseRelease {
     private final Backoff backoff;
 
     private Consumer<PromiseRecord> store = _ -> {};
-    private Optional<PromiseRecord> own = Optional.empty();
+    private Optional<PromiseRecord> ownRecord = Optional.empty();
     private boolean isRecording;
     private boolean hasOutlasted;
     private boolean isUndelivered;
-    private Optional<PromiseRecord> ofPredecessor = Optional.empty();
+    private Optional<PromiseRecord> predecessorRecord = Optional.empty();
     private Optional<PromiseRecord> pending = Optional.empty();
     private Optional<PromiseRecord> sent = Optional.empty();
 
@@ -71,24 +71,25 @@ public class LeaseRelease {
      * @param newStore must have stored each record when it returns
      */
     public void begin(Optional<PromiseRecord> predecessor, Consumer<PromiseRecord> newStore) {
-        ofPredecessor = predecessor;
+        predecessorRecord = predecessor;
         store = newStore;
     }
 
     // ---- the record
 
     public void onAdmitted() {
-        ofPredecessor = Optional.empty();
+        predecessorRecord = Optional.empty();
         pending = Optional.empty();
         set(new PromiseRecord(member.snapshot().instance(), member.snapshot().incarnation(), timer.now(), timer.now()));
     }
 
     public void onLeaseGranted(long untilNanos) {
-        own.ifPresent(last -> set(new PromiseRecord(last.instance, last.incarnation, last.untilNanos, untilNanos)));
+        ownRecord.ifPresent(
+                last -> set(new PromiseRecord(last.instance, last.incarnation, last.untilNanos, untilNanos)));
     }
 
     public long grantedUntilNanos() {
-        return own.map(PromiseRecord::grantedUntilNanos).orElse(timer.now());
+        return ownRecord.map(PromiseRecord::grantedUntilNanos).orElse(timer.now());
     }
 
     /** Applies what the nodes list for the member. A revocation schedules the release. */
@@ -109,7 +110,7 @@ public class LeaseRelease {
         hasOutlasted = true;
         if (!isRecording && settings.isSidecar()) {
             isRecording = true;
-            own.ifPresent(store);
+            ownRecord.ifPresent(store);
         }
     }
 
@@ -124,10 +125,10 @@ public class LeaseRelease {
     }
 
     private void set(PromiseRecord promise) {
-        if (isRecording && !own.equals(Optional.of(promise))) {
+        if (isRecording && !ownRecord.equals(Optional.of(promise))) {
             store.accept(promise);
         }
-        own = Optional.of(promise);
+        ownRecord = Optional.of(promise);
     }
 
     /** Returns a record with the time from which nothing can rely on the current lease. */
@@ -143,7 +144,10 @@ public class LeaseRelease {
 
     // ---- the release
 
-    /** The release that can follow if the lease is not renewed; empty unless that is soon, in a group that outlasts. */
+    /**
+     * Returns the release that can be sent if the lease is not renewed. It is empty unless the lease ends soon and the
+     * group outlasts outages.
+     */
     public Optional<PromiseRecord> earlyRelease(long stopAheadNanos) {
         return member.lease().isShort(timer.now(), stopAheadNanos) ? Optional.of(afterLease()) : Optional.empty();
     }
@@ -158,8 +162,8 @@ public class LeaseRelease {
      * the predecessor in a single view.
      */
     public void onJoinWaiting() {
-        ofPredecessor.ifPresent(this::schedule);
-        ofPredecessor = Optional.empty();
+        predecessorRecord.ifPresent(this::schedule);
+        predecessorRecord = Optional.empty();
     }
 
     /** Called when no node has accepted the agent's request to leave. */

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum MemberState {
     /** Asking the nodes for a membership, or waiting for its first confirmation. */
     JOINING,
-    /** In the group, under the current incarnation, and with a valid lease if there are leases. */
+    /** The member is in the group, under the current incarnation, and with a valid lease if there are leases. */
     MEMBER,
     /**
      * The lease has run out, so others may have been told that the member is gone. A new confirmation ends this state.

@@ -181,7 +181,7 @@ public final class MemberLifecycle extends AgentPart {
         return watch.filter(WatchStage::isCurrent).isPresent();
     }
 
-    /** Whether the agent does without its stream, and is not leaving. */
+    /** Whether the agent has suspended its event stream, and is not leaving. */
     public boolean isSuspended() {
         return !isStopping()
                 && watch.filter(this::isIn).filter(WatchStage::isSuspended).isPresent();
@@ -298,7 +298,7 @@ public final class MemberLifecycle extends AgentPart {
     }
 
     void onReplacedBy(long successor) {
-        lose(member.snapshot().view(), "replaced");
+        onMembershipLost(member.snapshot().view(), "replaced");
         admission = Optional.empty();
         String reason = "incarnation " + successor + " has replaced it";
         if (settings.waitsWhenReplaced()) {
@@ -376,7 +376,7 @@ public final class MemberLifecycle extends AgentPart {
         return watch.map(WatchStage::expectsNoWork).orElse(wasIdle);
     }
 
-    /** Joins again if the cluster was recovered, and moves a stream that lags behind. */
+    /** Joins again if the cluster was recovered, and switches a lagging stream to another node. */
     public void onTick() {
         if (watch.isEmpty() || !settings.isLeased()) {
             return;
@@ -418,7 +418,7 @@ public final class MemberLifecycle extends AgentPart {
 
     void onRemoved(long view, String reason) {
         boolean confirmed = watch.isPresent() && member.snapshot().leaseEndsNanos() != null;
-        lose(view, reason);
+        onMembershipLost(view, reason);
         if (reason.equals("replaced") && !settings.waitsWhenReplaced()) {
             endAsTakenAway("another instance has replaced it");
         } else if (reason.equals("left")) {
@@ -431,7 +431,7 @@ public final class MemberLifecycle extends AgentPart {
         }
     }
 
-    private void lose(long view, String reason) {
+    private void onMembershipLost(long view, String reason) {
         boolean wasMember = watch.isPresent();
         stopWatching();
         if (wasMember && reason.equals("left")) {

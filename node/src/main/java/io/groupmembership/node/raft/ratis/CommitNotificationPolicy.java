@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * are written and nobody reads, the new commit index can travel with the next entry, which saves half of the messages.
  * Thread-safe.
  */
-public final class CommitUrgency {
+public final class CommitNotificationPolicy {
     /**
      * How long commits stay urgent: longer than most commits take, and much shorter than the time between two ticks.
      */
@@ -21,7 +21,7 @@ public final class CommitUrgency {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile long untilNanos;
 
-    public CommitUrgency(long nowNanos) {
+    public CommitNotificationPolicy(long nowNanos) {
         untilNanos = nowNanos;
     }
 
@@ -42,7 +42,7 @@ public final class CommitUrgency {
      * Makes commits urgent unless the batch only writes keys. An empty batch is a barrier for reads, so it is urgent.
      */
     public void onAppend(Batch batch, long nowNanos) {
-        if (batch.requests().isEmpty() || !batch.requests().stream().allMatch(CommitUrgency::changesKey)) {
+        if (batch.requests().isEmpty() || !batch.requests().stream().allMatch(CommitNotificationPolicy::changesKey)) {
             raise(nowNanos);
         }
     }

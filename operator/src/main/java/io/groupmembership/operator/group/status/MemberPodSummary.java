@@ -21,23 +21,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's members beside its labelled pods, with lists of a bounded size.
+ * A group's members compared with its labelled pods, with lists of a bounded size.
  *
  * @param listed the leader, the members in trouble, and then the others
  * @param states how many members are in each state
- * @param ownedShards by these members; empty if that is unknown
+ * @param ownedShards how many shards these members own; empty if that is unknown
  * @param pods how many labelled pods should be members
  * @param podsOut how many of these are not
  * @param out the oldest of those
  */
-record Roster(
+record MemberPodSummary(
         List<MemberStatus> listed,
         Map<MemberState, Integer> states,
         Optional<Integer> ownedShards,
         int pods,
         int podsOut,
         List<PodOut> out) {
-    static final Roster EMPTY = new Roster(List.of(), Map.of(), Optional.empty(), 0, 0, List.of());
+    static final MemberPodSummary EMPTY = new MemberPodSummary(List.of(), Map.of(), Optional.empty(), 0, 0, List.of());
 
     /** Takes the members one by one in join order, so that a large group is not copied. */
     static final class Builder {
@@ -115,10 +115,10 @@ record Roster(
             return text.isEmpty() ? null : text;
         }
 
-        Roster build(Function<PodInfo, NonMemberReason> reason) {
+        MemberPodSummary build(Function<PodInfo, NonMemberReason> reason) {
             List<PodInfo> out =
                     unmatched.values().stream().filter(PodInfo::shouldBeMember).toList();
-            return new Roster(
+            return new MemberPodSummary(
                     Stream.of(listed, inTrouble, others)
                             .flatMap(List::stream)
                             .limit(CurrentGroup.MAX_LISTED)

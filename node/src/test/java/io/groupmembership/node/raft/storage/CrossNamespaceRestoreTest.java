@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class CopiedVolumeTest {
+class CrossNamespaceRestoreTest {
     private static RaftState.Peer at(String host) {
         return NodePorts.ofBase(7700).peer("demo-0.6a0f7f0e-3c1d-4f0a-8a30-0d6f8f1b2c3d", host);
     }
@@ -22,6 +22,6 @@ class CopiedVolumeTest {
         "10.0.0.1, demo-0.demo-nodes.shop.svc,"
     })
     void onlyAMoveBetweenNamespacesIsACopy(String before, String now, @Nullable String origin) {
-        assertThat(CopiedVolume.originalNamespace(at(before), at(now))).isEqualTo(Optional.ofNullable(origin));
+        assertThat(CrossNamespaceRestore.originalNamespace(at(before), at(now))).isEqualTo(Optional.ofNullable(origin));
     }
 }

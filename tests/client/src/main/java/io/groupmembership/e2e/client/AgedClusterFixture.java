@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * aged.assertAllThere();
  * }
  */
-public final class AgedState {
+public final class AgedClusterFixture {
     private static final int GROUPS = 500;
     private static final int MEMBERS_OF_A_GROUP = 2;
     private static final int GROUPS_WITH_SHARDS = 8;
@@ -88,12 +88,12 @@ public final class AgedState {
     private final AtomicInteger refused = new AtomicInteger();
 
     /** @param memberAddress accepts TCP connections from all nodes for as long as the members are to stay */
-    public AgedState(Nodes nodes, String memberAddress) {
+    public AgedClusterFixture(Nodes nodes, String memberAddress) {
         this(nodes, memberAddress, "default");
     }
 
     /** @param headers names and values for every request, such as credentials */
-    public AgedState(Nodes nodes, String memberAddress, String namespace, String... headers) {
+    public AgedClusterFixture(Nodes nodes, String memberAddress, String namespace, String... headers) {
         this.nodes = nodes;
         this.memberAddress = memberAddress;
         this.namespace = namespace;
@@ -109,7 +109,7 @@ public final class AgedState {
      * @param share 1 for 500 groups and 66,000 removals, which fill the history of views, the records of removals and
      *     the results of requests
      */
-    public AgedState age(double share) throws IOException, InterruptedException {
+    public AgedClusterFixture age(double share) throws IOException, InterruptedException {
         inParallel(IntStream.range(0, part(GROUPS, share)).boxed().toList(), number -> {
             String group = group(number);
             expect(200, call((node, all) -> node.put(group + "/policy", POLICY, all)));
@@ -182,7 +182,7 @@ public final class AgedState {
      *
      * @param share of the store's limit; with 1, not a byte is left
      */
-    public AgedState fill(double share) throws InterruptedException {
+    public AgedClusterFixture fill(double share) throws InterruptedException {
         inParallel(plan((long) (Limits.STORE_BYTES * share)), this::put);
         rewrite();
         return this;
@@ -261,7 +261,10 @@ public final class AgedState {
         }
     }
 
-    /** For a restored or recovered cluster, which has new versions and not the members: values, policies and shards. */
+    /**
+     * Checks the values, policies and shards of a restored or recovered cluster, which has new versions and lacks the
+     * members.
+     */
     public void assertContentIn(Nodes restored) throws IOException, InterruptedException {
         for (NodeApi node : restored.apis()) {
             assertContentAt(node, false);

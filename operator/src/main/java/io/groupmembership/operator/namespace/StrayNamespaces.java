@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param deleted Kubernetes does not have them
  * @param notAllowed the cluster does not allow them
  */
-record StrayData(SortedSet<String> deleted, SortedSet<String> notAllowed) {
+record StrayNamespaces(SortedSet<String> deleted, SortedSet<String> notAllowed) {
     private static final int MAX_NAMED = 10;
 
     Finding finding() {

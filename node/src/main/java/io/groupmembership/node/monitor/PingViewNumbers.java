@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The view numbers for pings. A group's number is kept while a member of the group is monitored. */
-final class ViewNumbers {
+final class PingViewNumbers {
     /** The data that the members of one group share. */
     static final class ViewNumber {
         long view;

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A file that a page of the manual prints: its name in backticks and a colon, then a block of code. */
-public final class ManualFile {
-    private ManualFile() {}
+public final class DocsExampleFile {
+    private DocsExampleFile() {}
 
     public static String read(Path page, String name) throws IOException {
         Matcher block = Pattern.compile(Pattern.quote("`" + name + "`:") + "\n```\\w*\n(.*?)```", Pattern.DOTALL)

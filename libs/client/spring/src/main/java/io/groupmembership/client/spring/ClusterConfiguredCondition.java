@@ -14,7 +14,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /**
  * Matches if nodes or an agent are configured, so that the library stays out of the way in an application's own tests.
  */
-final class OnClusterKnown extends SpringBootCondition {
+final class ClusterConfiguredCondition extends SpringBootCondition {
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         // ahead-of-time processing fixes the conditions on a build machine, which knows no cluster

@@ -4,13 +4,13 @@ import io.groupmembership.protocol.api.View;
 import java.util.function.Consumer;
 
 /** Keeps views in order if two threads report them: a view that arrives after a later one is dropped. */
-final class ViewListener {
+final class OrderedViewListener {
     private static final System.Logger LOG = System.getLogger(GroupWatch.class.getName());
 
     private final Consumer<View> consumer;
     private long last;
 
-    ViewListener(Consumer<View> consumer) {
+    OrderedViewListener(Consumer<View> consumer) {
         this.consumer = consumer;
     }
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ViewListenerTest {
+class OrderedViewListenerTest {
     private static View view(long number) {
         return new View("default", "g", number, null, List.of());
     }
@@ -15,7 +15,7 @@ class ViewListenerTest {
     @Test
     void anOldViewIsNeverDeliveredAfterANewOne() {
         List<View> told = new ArrayList<>();
-        ViewListener listener = new ViewListener(told::add);
+        OrderedViewListener listener = new OrderedViewListener(told::add);
 
         listener.accept(2, view(8));
         listener.accept(1, view(7));

@@ -7,8 +7,8 @@ import java.util.List;
  * Defines what a member may do with its heartbeat key alone, while the authority is unreachable: read its own group,
  * and give up its own lead and shards. That is all that a handover needs, and it takes nothing from other members.
  */
-public final class OutageRights {
-    private OutageRights() {}
+public final class HeartbeatKeyRights {
+    private HeartbeatKeyRights() {}
 
     /**
      * Whether the member may call this operation on the group in the path. The body of a change needs its own check.

@@ -21,7 +21,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class RosterTest {
+final class MemberPodSummaryTest {
     private static final ClusterKey CLUSTER = new ClusterKey("platform", "gm");
     private static final ContainerState RUNNING = new ContainerState.Running();
 
@@ -66,13 +66,13 @@ final class RosterTest {
         List<PodInfo> pods = IntStream.rangeClosed(1, 10_100)
                 .mapToObj(number -> pod(number, number != 9_000, false, RUNNING))
                 .toList();
-        var builder = new Roster.Builder(
+        var builder = new MemberPodSummary.Builder(
                 pods, Optional.of(member(7_000)), false, Set.of(9_500L), Optional.of(Map.of(7_000L, 3)));
-        IntStream.rangeClosed(1, 10_000).mapToObj(RosterTest::member).forEach(builder::add);
+        IntStream.rangeClosed(1, 10_000).mapToObj(MemberPodSummaryTest::member).forEach(builder::add);
         builder.add(
                 new MirroredMember("vm", 20_000, Optional.empty(), 0, "vm:80", new LeadStatus(true, true, 0, false)));
 
-        Roster roster = builder.build(pod -> NonMemberReason.of(pod, CLUSTER, false, Optional.empty()));
+        MemberPodSummary roster = builder.build(pod -> NonMemberReason.of(pod, CLUSTER, false, Optional.empty()));
 
         assertThat(roster.listed())
                 .hasSize(50)
@@ -101,7 +101,8 @@ final class RosterTest {
                 pod(4, true, false, RUNNING),
                 pod(5, true, true, RUNNING));
 
-        Roster roster = new Roster.Builder(pods, Optional.empty(), false, Set.of(), Optional.empty())
+        MemberPodSummary roster = new MemberPodSummary.Builder(
+                        pods, Optional.empty(), false, Set.of(), Optional.empty())
                 .build(pod -> NonMemberReason.of(pod, CLUSTER, pod.name().equals("p3"), Optional.empty()));
 
         assertThat(roster.pods()).isEqualTo(4);

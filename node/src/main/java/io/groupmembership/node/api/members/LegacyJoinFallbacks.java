@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * The older forms of a join, for clusters below format level 4. Each {@code or…} method takes an attempt in the current
  * form, and falls back if the level is too low for it.
  */
-record JoinFallbacks(Replica replica, StateWriter writes, ValidatedJoin request, Optional<IdempotencyKey> key) {
+record LegacyJoinFallbacks(Replica replica, StateWriter writes, ValidatedJoin request, Optional<IdempotencyKey> key) {
 
     /** If metadata can't be changed in place, the member joins again, and so replaces itself. */
     CompletableFuture<Result.Joins> orReplaceMember(

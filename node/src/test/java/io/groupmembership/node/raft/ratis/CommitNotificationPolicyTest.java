@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class CommitUrgencyTest {
+class CommitNotificationPolicyTest {
     private static final Command PUT = new Command.KvPut("default/a", new byte[1], new KvCondition.Always());
     private static final Command DELETE = new Command.KvDelete("default/a", new KvCondition.Always());
     private static final Command LEAVE = new Command.Leave(new GroupKey("default", "web"), "a", OptionalLong.empty());
 
-    private final CommitUrgency urgency = new CommitUrgency(0);
+    private final CommitNotificationPolicy urgency = new CommitNotificationPolicy(0);
 
     private void append(Command... commands) {
         urgency.onAppend(
@@ -43,8 +43,8 @@ class CommitUrgencyTest {
     void aChangeOfAGroupAmongThemIsUrgentForAWhile() {
         append(PUT, LEAVE, DELETE);
 
-        assertThat(urgency.isUrgent(CommitUrgency.URGENT_NANOS - 1)).isTrue();
-        assertThat(urgency.isUrgent(CommitUrgency.URGENT_NANOS)).isFalse();
+        assertThat(urgency.isUrgent(CommitNotificationPolicy.URGENT_NANOS - 1)).isTrue();
+        assertThat(urgency.isUrgent(CommitNotificationPolicy.URGENT_NANOS)).isFalse();
     }
 
     @Test
@@ -64,11 +64,11 @@ class CommitUrgencyTest {
         urgency.raise(1);
         assertThat(heard).hasValue(1);
 
-        urgency.raise(1 + CommitUrgency.URGENT_NANOS);
+        urgency.raise(1 + CommitNotificationPolicy.URGENT_NANOS);
         assertThat(heard).hasValue(2);
 
         urgency.removeListener(listener);
-        urgency.raise(10 * CommitUrgency.URGENT_NANOS);
+        urgency.raise(10 * CommitNotificationPolicy.URGENT_NANOS);
         assertThat(heard).hasValue(2);
     }
 }

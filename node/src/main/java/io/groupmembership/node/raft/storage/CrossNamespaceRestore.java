@@ -23,10 +23,10 @@ import java.util.regex.Pattern;
  * with the same id, certificates and secrets. So the copy must contact neither that cluster's nodes nor its members,
  * which would take it for one of their own nodes.
  */
-final class CopiedVolume {
+final class CrossNamespaceRestore {
     private static final Pattern IN_NAMESPACE = Pattern.compile(".*\\.([a-z0-9-]+)\\.svc:[0-9]+");
 
-    private CopiedVolume() {}
+    private CrossNamespaceRestore() {}
 
     /** Returns the namespace in which the volume was written; empty unless the node runs in another one now. */
     static Optional<String> originalNamespace(RaftState.Peer before, RaftState.Peer now) {
