@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * it is lost.
  *
  * {@snippet :
- * AgedState aged = new AgedState(nodes, listener.address()).age(1).fill(0.9);
+ * AgedClusterFixture aged = new AgedClusterFixture(nodes, listener.address()).age(1).fill(0.9);
  * // faults, upgrades, restores
  * aged.assertAllThere();
  * }
