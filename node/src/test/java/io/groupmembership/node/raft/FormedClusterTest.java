@@ -291,7 +291,7 @@ class FormedClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, TOKENS, 1", "2, LEASES, 0"})
+    @CsvSource({"3, LEVEL_3, 1", "2, LEVEL_1, 0"})
     void noTokenSurvivesARecoveryAndAHoldIsRespected(int heldAt, FormatLevel level, int membersLeft) throws Exception {
         RaftNode survivor = start(volume("demo-0", true, 1), OptionalInt.of(1));
         admit(leader(), start(volume("demo-1", false, 1)));

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlainTextGuardTest {
     @ParameterizedTest
     @CsvSource({
-        "true,  false, false, FINE",
-        "true,  false, true,  FINE",
-        "false, true,  false, FINE",
-        "false, true,  true,  FINE",
+        "true,  false, false, ALLOW",
+        "true,  false, true,  ALLOW",
+        "false, true,  false, ALLOW",
+        "false, true,  true,  ALLOW",
         "false, false, false, REFUSE",
         "false, false, true,  WARN"
     })
