@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
  * for the log, the other nodes and the members: a node that runs out of files can't write, and its members lose their
  * monitor.
  *
- * @param max as in {@code ulimit -n}
+ * @param max the maximum number of open files, as in {@code ulimit -n}
  */
 public record OpenFileLimit(long max) {
     public static OpenFileLimit ofThisProcess() {

@@ -91,7 +91,7 @@ record AgentOptions(
     }
 
     @Override
-    public boolean isNamed() {
+    public boolean hasExplicitMemberId() {
         return identity.isNamed;
     }
 
@@ -106,7 +106,7 @@ record AgentOptions(
     }
 
     @Override
-    public boolean movesFailing() {
+    public boolean movesFailingShards() {
         return shards.movesFailing;
     }
 

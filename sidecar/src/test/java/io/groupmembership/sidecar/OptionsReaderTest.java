@@ -28,7 +28,7 @@ class OptionsReaderTest {
 
         assertThat(options.identity().namespace()).isEqualTo("default");
         assertThat(options.memberId()).isEqualTo("host-1");
-        assertThat(options.isNamed()).isFalse();
+        assertThat(options.hasExplicitMemberId()).isFalse();
         assertThat(read(Map.of(), "payments", "--id", "a").group()).isEqualTo("payments");
         assertThat(options.memberName()).isEqualTo("payments/host-1");
         assertThat(options.heartbeat()).isEqualTo(HeartbeatMode.UDP);

@@ -17,7 +17,7 @@ record BenchAgentSettings(String group, String memberId, int nodeCount) implemen
     }
 
     @Override
-    public boolean isNamed() {
+    public boolean hasExplicitMemberId() {
         return true;
     }
 
@@ -57,7 +57,7 @@ record BenchAgentSettings(String group, String memberId, int nodeCount) implemen
     }
 
     @Override
-    public boolean movesFailing() {
+    public boolean movesFailingShards() {
         return false;
     }
 

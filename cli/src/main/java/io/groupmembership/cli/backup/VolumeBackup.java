@@ -30,7 +30,7 @@ final class VolumeBackup extends BackupSource {
             "a backup of one volume may lack acknowledged writes that only other nodes had, and may have writes that"
                     + " were never acknowledged"));
 
-    /** @param timeout for reading the volume */
+    /** @param timeout the time allowed for reading the volume */
     VolumeBackup(NodeLaunch launch, Path volume, Duration timeout) {
         this.launch = launch;
         this.volume = volume;

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /**
  * The members of one view that should get work.
  *
- * @param byLabel in join order
+ * @param byLabel the endpoints by DNS label, in join order
  */
 record Endpoints(Map<String, Endpoint> byLabel, Optional<Endpoint> leader) {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9-]{1,63}");

@@ -24,7 +24,7 @@ final class RemovalText {
     private final String group;
     private final Removal removal;
 
-    /** @param group with its namespace */
+    /** @param group the group's name, including its namespace */
     RemovalText(String group, Removal removal) {
         this.group = group;
         this.removal = removal;

@@ -33,8 +33,8 @@ public final class KubernetesRestore {
     public record Restored(String cluster, String clusterId, long recoveryEpoch, String result) {}
 
     /**
-     * @param cluster as the user has written it
-     * @param timeout for everything
+     * @param cluster the value of {@code --kubernetes}, which names the cluster
+     * @param timeout the time allowed for the whole restore
      * @param progress gets a line whenever the progress changes
      */
     public KubernetesRestore(Kubectl kubectl, String cluster, Duration timeout, Consumer<String> progress) {

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * votes, so the identity is never created again: {@link #refuseLostIdentities} refuses the cluster, or the node itself
  * refuses to start.
  *
- * @param path absolute
+ * @param path the absolute path of the directory
  */
 public record ClusterDirectory(Path path) {
     static final String CLUSTER_FILE = "cluster.json";

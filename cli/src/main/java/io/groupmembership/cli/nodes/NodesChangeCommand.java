@@ -28,7 +28,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
     private String nodeId = "";
 
     @Mixin
-    private final AdminOptions machines = new AdminOptions();
+    private final AdminOptions adminOptions = new AdminOptions();
 
     @Option(
             names = "--timeout",
@@ -61,7 +61,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.USAGE, "NODE '" + nodeId + "' " + phrase);
         });
         Optional<HostPort> address = at.map(text -> address("--at", text));
-        List<String> admin = machines.addresses();
+        List<String> admin = adminOptions.addresses();
         if (!admin.isEmpty()) {
             if (change == ChangePlan.Change.ADD && at.isEmpty()) {
                 throw new CliFailure(
@@ -73,7 +73,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
                     admin.stream().map(text -> address("--admin", text)).toList();
             return run(new NodeHosting.Remote(nodes), address);
         }
-        try (LocalNodesEditor local = LocalNodesEditor.begin(machines.directory(invocation))) {
+        try (LocalNodesEditor local = LocalNodesEditor.begin(adminOptions.directory(invocation))) {
             return run(new LocalHosting(local, change == ChangePlan.Change.ADD && at.isEmpty()), address);
         }
     }
@@ -87,7 +87,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
     }
 
     private int run(NodeHosting hosting, Optional<HostPort> at) throws IOException, InterruptedException {
-        AdminApi api = new AdminApi(machines.connector(invocation));
+        AdminApi api = new AdminApi(adminOptions.connector(invocation));
         boolean json = output == OutputFormat.json;
         ChangeExecutor run = new ChangeExecutor(
                 api, change, nodeId, hosting, new ChangeObserver(api, hosting, nodeId, at), timeout, step -> {

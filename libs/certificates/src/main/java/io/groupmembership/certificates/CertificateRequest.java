@@ -27,7 +27,7 @@ import org.bouncycastle.util.IPAddress;
  * @param groups become organizations, 1 to 64 characters each, in this order and without duplicates
  * @param dnsNames host names of a server, such as {@code node-1.example.org} or {@code *.example.org}
  * @param ips IPv4 or IPv6 addresses of a server, without brackets
- * @param usages at least one
+ * @param usages what the certificate may be used for; must not be empty
  * @param lifetime how long the certificate is valid, from now
  */
 public record CertificateRequest(

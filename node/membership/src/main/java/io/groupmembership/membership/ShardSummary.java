@@ -32,7 +32,7 @@ public record ShardSummary(
      * A member that takes shards, or still has some.
      *
      * @param capacity how many shards it accepts; 0 if it can't get any now
-     * @param failing those of its failures whose shards it still owns
+     * @param failing the subset of {@code failures} for shards that the member still owns
      */
     public record Taker(
             Member member, int capacity, int held, List<ShardFailure> failures, List<ShardFailure> failing) {

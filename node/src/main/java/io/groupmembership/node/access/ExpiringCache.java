@@ -33,7 +33,7 @@ public final class ExpiringCache<K, V> {
 
     /**
      * @param maxEntries the limit for each kind of answer
-     * @param clock nanoseconds
+     * @param clock returns the time in nanoseconds
      */
     public ExpiringCache(
             int maxEntries, Function<V, Boolean> isPositive, Function<V, Duration> timeToLive, LongSupplier clock) {

@@ -28,7 +28,7 @@ public final class RateLimiter {
         }
     };
 
-    /** @param clock nanoseconds */
+    /** @param clock returns the time in nanoseconds */
     public RateLimiter(int perSecond, LongSupplier clock) {
         this.perNano = perSecond / 1e9;
         this.burst = 2.0 * perSecond;

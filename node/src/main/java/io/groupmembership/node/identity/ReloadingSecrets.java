@@ -32,7 +32,7 @@ public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
     /**
      * Reads the file for the first time; its last secret is used at once.
      *
-     * @param clock nanoseconds
+     * @param clock returns the time in nanoseconds
      * @throws InvalidSetupException if the file can't be read or is invalid
      */
     public ReloadingSecrets(Optional<Path> file, UUID clusterId, Duration grace, LongSupplier clock) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An empty volume gets a new, unique peer id. So a node that lost its volume comes back as another peer, which has
  * no vote until the cluster admits it. No peer ever returns without its votes.
  *
- * @param format 1
+ * @param format the version of the file's format, which is 1
  * @param peerId the nodeId, a dot, and a UUID generated for this volume
  * @param formation null until the volume belongs to a cluster
  * @param recovery null unless this volume was ever the survivor of a forced recovery

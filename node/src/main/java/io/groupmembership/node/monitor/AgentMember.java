@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class AgentMember extends PingedMember implements AgentConnection.Owner {
     private static final long NEW_KEY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    private final KeySelector keys;
+    private final HeartbeatKeySelector keys;
     private final long memberHash;
     private final TransportSelector transport = new TransportSelector();
     private final AgentConnection tcp;

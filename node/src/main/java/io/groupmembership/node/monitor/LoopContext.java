@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The event loop's shared sockets, buffers and counters. Used only on the event loop.
  *
- * @param clock nanoseconds; it must keep running while the machine is suspended
+ * @param clock returns the time in nanoseconds; it must keep running while the machine is suspended
  * @param out the buffer for outgoing datagrams
  * @param in the buffer for datagrams from connections
  */
@@ -64,7 +64,7 @@ record LoopContext(
     }
 
     /** Returns the key that signed a member's datagram; null if it is not from that member, which is counted. */
-    @Nullable HeartbeatKey authenticate(Datagram datagram, long memberHash, KeySelector selector) {
+    @Nullable HeartbeatKey authenticate(Datagram datagram, long memberHash, HeartbeatKeySelector selector) {
         HeartbeatKey key = selector.find(datagram.keyId());
         if (datagram.memberHash() != memberHash || key == null) {
             counters.strayAcks++;

@@ -32,14 +32,14 @@ public record MemberKeyProvider(UUID clusterId, Supplier<ClusterSecrets> secrets
                 .map(secret -> secret.memberKey(clusterId, namespace, group, proof.memberId(), proof.incarnation()));
     }
 
-    KeySelector of(MonitoredMember member) {
-        KeySelector choice = new KeySelector(List.of());
+    HeartbeatKeySelector of(MonitoredMember member) {
+        HeartbeatKeySelector choice = new HeartbeatKeySelector(List.of());
         renew(choice, member);
         return choice;
     }
 
     /** Updates a selector's keys if the secrets have changed. */
-    void renew(KeySelector choice, MonitoredMember member) {
+    void renew(HeartbeatKeySelector choice, MonitoredMember member) {
         ClusterSecrets now = secrets.get();
         if (choice.updateSecrets(now)) {
             choice.setKeys(keys(member, now));

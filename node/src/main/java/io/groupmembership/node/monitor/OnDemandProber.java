@@ -38,7 +38,7 @@ final class OnDemandProber {
         private final String requester;
         private final PeerProbe probe;
         private final MemberAddress address;
-        private final KeySelector keys;
+        private final HeartbeatKeySelector keys;
         private final long memberHash;
         private final AgentConnection tcp;
         private final ProbeTarget probeTarget;

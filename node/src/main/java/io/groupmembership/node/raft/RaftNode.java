@@ -106,7 +106,7 @@ public final class RaftNode implements Replica {
     private final CommittedIncarnationFile committedIncarnation;
     private final RaftVolume volume;
     private final VolumeSupervisor volumeSupervisor;
-    private final FormatLevelHold formatHold;
+    private final FormatLevelCap formatHold;
     private final PeerMailbox mailbox = new PeerMailbox();
     private final InboundReachability reachability;
     private final SecurityWarnings warnings;
@@ -153,7 +153,7 @@ public final class RaftNode implements Replica {
         this.identity = identity;
         this.settings = settings;
         this.formats = FormatSupport.ofThisRelease(settings.maxFormatLevel());
-        this.formatHold = new FormatLevelHold(
+        this.formatHold = new FormatLevelCap(
                 formats,
                 settings.requestTimeout(),
                 this,
@@ -487,7 +487,7 @@ public final class RaftNode implements Replica {
         return Optional.ofNullable(running).orElseThrow(() -> new UnavailableException("this node is starting", false));
     }
 
-    public FormatLevelHold formatHold() {
+    public FormatLevelCap formatHold() {
         return formatHold;
     }
 

@@ -45,7 +45,7 @@ final class EvidenceDecision {
      * The end of a member's process.
      *
      * @param failed whether a container failed or was killed
-     * @param detail for people
+     * @param detail a human-readable description
      * @param lookup whether a node must check the pod
      */
     record Termination(String memberId, long incarnation, boolean failed, String detail, PodLookup lookup) {}

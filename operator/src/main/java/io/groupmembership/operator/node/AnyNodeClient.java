@@ -26,12 +26,12 @@ public final class AnyNodeClient {
     private final NodeCalls calls;
     private final Supplier<List<URI>> nodes;
 
-    /** @param nodes base URLs, asked before each request */
+    /** @param nodes supplies the nodes' base URLs, and is called before each request */
     public AnyNodeClient(HttpClient http, Supplier<List<URI>> nodes) {
         this(http, nodes, MAX_BYTES);
     }
 
-    /** @param maxBytes of an answer */
+    /** @param maxBytes the maximum size of a response body */
     public AnyNodeClient(HttpClient http, Supplier<List<URI>> nodes, int maxBytes) {
         this.calls = new NodeCalls(transport(http, maxBytes), nodes, TIMEOUT_PER_NODE, NodeCalls.Retry.NEVER);
         this.nodes = nodes;

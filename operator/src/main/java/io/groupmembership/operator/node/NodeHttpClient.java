@@ -10,7 +10,7 @@ import javax.net.ssl.SSLParameters;
 /**
  * The client for the nodes of one cluster.
  *
- * @param scheme of their URLs: http or https
+ * @param scheme the scheme of the nodes' URLs: http or https
  */
 public record NodeHttpClient(HttpClient client, String scheme) implements AutoCloseable {
     public static NodeHttpClient plain() {

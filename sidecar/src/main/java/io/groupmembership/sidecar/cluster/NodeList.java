@@ -31,7 +31,7 @@ public final class NodeList {
         this(new ServerUrls(false, nodes).urls(), NodeTransport.PLAIN, random);
     }
 
-    /** @param nodes at least one */
+    /** @param nodes the URLs of the nodes; must not be empty */
     public NodeList(List<ServerUrl> nodes, NodeTransport transport, RandomGenerator random) {
         this.transport = transport;
         this.nodes = List.copyOf(nodes);

@@ -14,7 +14,7 @@ import java.util.Objects;
 /**
  * The variables of a command: those that the agent was given, byte for byte, and the agent's own.
  *
- * <p>The script that starts the agent changes a few for Java's sake. For each, {@code GM_GIVEN_NAME} has what it was:
+ * <p>The agent's start script changes a few variables for the JVM. It saves each original in {@code GM_GIVEN_NAME}:
  * an equals sign and the value, or nothing if it was not set.
  */
 final class CommandEnvironment {
@@ -28,7 +28,7 @@ final class CommandEnvironment {
     /** Returns a command's variables, with these added, as NAME=value. */
     static List<byte[]> with(Map<String, String> added) {
         Map<String, String> variables = new LinkedHashMap<>();
-        for (String entry : given()) {
+        for (String entry : readAgentVariables()) {
             int equals = entry.indexOf('=');
             if (equals > 0) {
                 variables.putIfAbsent(entry.substring(0, equals), entry.substring(equals + 1));
@@ -43,7 +43,7 @@ final class CommandEnvironment {
 
     /** Returns the variables of the agent itself, as NAME=value. */
     static List<byte[]> unchanged() {
-        return given().stream()
+        return readAgentVariables().stream()
                 .filter(entry -> !entry.isEmpty())
                 .map(entry -> entry.getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
@@ -60,7 +60,7 @@ final class CommandEnvironment {
     }
 
     /** Reads the agent's variables, with one character for each byte. */
-    private static List<String> given() {
+    private static List<String> readAgentVariables() {
         try (InputStream in = new FileInputStream("/proc/self/environ")) {
             return List.of(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).split("\0", -1));
         } catch (IOException e) {

@@ -69,7 +69,7 @@ public final class TestSettings implements AgentSettings {
     }
 
     @Override
-    public boolean isNamed() {
+    public boolean hasExplicitMemberId() {
         return true;
     }
 
@@ -114,7 +114,7 @@ public final class TestSettings implements AgentSettings {
     }
 
     @Override
-    public boolean movesFailing() {
+    public boolean movesFailingShards() {
         return movesFailing;
     }
 

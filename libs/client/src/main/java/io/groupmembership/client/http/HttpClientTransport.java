@@ -78,7 +78,7 @@ public final class HttpClientTransport implements Transport {
         return exchange(server, request, silenceTimeout, new TimeoutBodyStream(silenceTimeout::toNanos), abandoned);
     }
 
-    /** Like {@link #open(URI, Request, Duration)}, with a limit of their own for the headers. */
+    /** Like {@link #open(URI, Request, Duration)}, with a separate timeout for the headers. */
     public Opened openWithin(Duration headerTimeout, URI server, Request request, Duration silenceTimeout)
             throws IOException, InterruptedException {
         return exchange(
@@ -92,7 +92,8 @@ public final class HttpClientTransport implements Transport {
     private Opened exchange(
             URI server, Request request, Duration timeout, TimeoutBodyStream body, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<InputStream>> asked = http.sendAsync(built(server, request), head -> body);
+        CompletableFuture<HttpResponse<InputStream>> asked =
+                http.sendAsync(buildRequest(server, request), head -> body);
         Runnable abandon = () -> {
             asked.cancel(true);
             body.close();
@@ -102,7 +103,7 @@ public final class HttpClientTransport implements Transport {
             HttpResponse<InputStream> response = asked.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return new Opened(response.statusCode(), response.headers().map(), body);
         } catch (ExecutionException e) {
-            throw explained(e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause()));
+            throw withExplanation(e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause()));
         } catch (TimeoutException e) {
             abandon.run();
             throw new HttpTimeoutException("no answer within " + timeout.toMillis() + " ms");
@@ -114,7 +115,7 @@ public final class HttpClientTransport implements Transport {
         }
     }
 
-    private HttpRequest built(URI server, Request request) throws NotSentException {
+    private HttpRequest buildRequest(URI server, Request request) throws NotSentException {
         if (server.getHost() == null) {
             throw new NotSentException(new IOException("Java's client needs a host name without underscores"));
         }
@@ -139,10 +140,10 @@ public final class HttpClientTransport implements Transport {
     }
 
     /** Adds an explanation to a failure, because the JDK's exceptions often have no message. */
-    private static IOException explained(IOException e) {
+    private static IOException withExplanation(IOException e) {
         String words = HandshakeFailure.words(e, Optional.empty())
                 .map(text -> text.replace("CAs in --ca", "trusted CAs").replace(": use --certificate and --key", ""))
-                .orElseGet(() -> withoutTls(e));
+                .orElseGet(() -> describeNonTlsFailure(e));
         IOException explained = new IOException(words, e);
         return e instanceof ConnectException
                         || e instanceof HttpConnectTimeoutException
@@ -151,7 +152,7 @@ public final class HttpClientTransport implements Transport {
                 : explained;
     }
 
-    private static String withoutTls(IOException e) {
+    private static String describeNonTlsFailure(IOException e) {
         Throwable cause = e;
         for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
             if (cause instanceof UnresolvedAddressException) {

@@ -56,8 +56,8 @@ public final class NodeStream {
          * How long to wait before the next connection. By default, only after all nodes have failed, and for a random
          * time that grows, so that many readers don't return at once.
          *
-         * @param failures in a row; 0 after a stream that worked
-         * @param nodes how many there are, at least 1
+         * @param failures the number of consecutive failures; 0 after a stream that worked
+         * @param nodes the number of nodes, at least 1
          */
         default Duration pause(int failures, int nodes) {
             return failures == 0 || failures % nodes != 0
@@ -74,7 +74,7 @@ public final class NodeStream {
     /** The cluster that the reader's position belongs to; empty if no node has said so. */
     private Optional<String> cluster = Optional.empty();
 
-    /** @param nodes base URLs, asked before each connection */
+    /** @param nodes supplies the nodes' base URLs, and is called before each connection */
     public NodeStream(Opener opener, Supplier<List<URI>> nodes, Request request) {
         this.opener = opener;
         this.nodes = nodes;

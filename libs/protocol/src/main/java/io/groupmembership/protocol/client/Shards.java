@@ -63,14 +63,14 @@ public final class Shards implements AutoCloseable {
     private final Handler handler;
     private final LeaseClock clock = BootClock.system();
     private final Thread requestThread = daemon("shards refresh", this::requestLoop);
-    private final Thread handlerThread = daemon("shards handler", this::call);
+    private final Thread handlerThread = daemon("shards handler", this::handlerLoop);
 
     /** The tokens between {@code start} and {@code stop}, by shard. */
     private final Map<Integer, Long> started = new ConcurrentHashMap<>();
 
     private final Map<Integer, Retry> retries = new ConcurrentHashMap<>();
     private volatile ShardsAnswer latest = ShardsAnswer.NONE;
-    private volatile long done;
+    private volatile long acknowledgedVersion;
     private volatile boolean closed;
     private volatile long closeEndsNanos;
 
@@ -168,7 +168,7 @@ public final class Shards implements AutoCloseable {
                 .map(Map.Entry::getKey)
                 .limit(ShardFailure.MAX)
                 .toList();
-        ShardsAnswer answer = agent.shards(after, maxShards, done, failing);
+        ShardsAnswer answer = agent.shards(after, maxShards, acknowledgedVersion, failing);
         synchronized (this) {
             latest = answer.isNewerThan(latest) ? answer : latest;
             notifyAll();
@@ -176,7 +176,7 @@ public final class Shards implements AutoCloseable {
         return answer;
     }
 
-    private void call() throws InterruptedException {
+    private void handlerLoop() throws InterruptedException {
         long promisedNanos = clock.nanos();
         while (true) {
             boolean isLast = closed;
@@ -213,8 +213,8 @@ public final class Shards implements AutoCloseable {
     }
 
     private void acknowledge(long version) {
-        if (version != done) {
-            done = version;
+        if (version != acknowledgedVersion) {
+            acknowledgedVersion = version;
             try {
                 request(OptionalLong.empty());
             } catch (IOException e) {

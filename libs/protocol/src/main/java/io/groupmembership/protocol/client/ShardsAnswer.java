@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /**
  * An agent's answer to {@code POST /v1/shards}.
  *
- * @param tokens by shard
- * @param endsNanos by the boot clock
+ * @param tokens the fencing token of each shard
+ * @param endsNanos when the agent's promise ends, by the boot clock
  * @param graceNanos how long a planned move waits for a shard to stop
  */
 record ShardsAnswer(long version, int count, Map<Integer, Long> tokens, long endsNanos, long graceNanos) {

@@ -31,7 +31,10 @@ public class Candidacy {
     public sealed interface Step {
         record Nothing() implements Step {}
 
-        /** Promises or a pause are left for this long. Promises may be given back sooner. */
+        /**
+         * Wait this long for promises to expire, or for the delay after a resignation. Readers may give their promises
+         * back sooner.
+         */
         record Wait(long nanos) implements Step {}
 
         record GiveUp(long token) implements Step {}
@@ -59,7 +62,7 @@ public class Candidacy {
         /** It must stay in the view until its lease has expired. */
         REVOKE;
 
-        /** The more careful of the two. */
+        /** Returns whichever of the two keeps the member in the view longer. */
         public Goodbye orLater(Goodbye other) {
             return compareTo(other) >= 0 ? this : other;
         }
@@ -103,14 +106,14 @@ public class Candidacy {
 
     // ---- what the nodes say
 
-    /** The member's own entry in the next view. */
+    /** Records the member's own entry in a new view. */
     public void listed(boolean isDrained, boolean isReady, long newOrder) {
         drained = isDrained;
         listedAsReady = isReady;
         listed(isDrained || (!isReady && role != Role.STANDS_BY && !refusesTraffic), newOrder);
     }
 
-    /** The part of that entry which decides about the lead. */
+    /** Records the part of the member's entry that decides whether it may lead. */
     public void listed(boolean isHeldBack, long newOrder) {
         heldBack = isHeldBack;
         order = newOrder;
@@ -126,7 +129,7 @@ public class Candidacy {
         heardOf(view);
     }
 
-    /** A view with this number exists, as a heartbeat shows. */
+    /** Records a view number, as from a heartbeat. One of a later recovery epoch voids the incarnation. */
     public void heardOf(long view) {
         voided |= view >> Limits.EPOCH_SHIFT > incarnation >> Limits.EPOCH_SHIFT;
     }
@@ -235,7 +238,7 @@ public class Candidacy {
                 .orElse(OptionalLong.empty());
     }
 
-    /** Returns whether the reader is without a promise now. */
+    /** Ends the reader's promise if the receipt matches it. Returns whether the reader now has no promise. */
     public boolean acknowledged(String reader, long receipt, long nowNanos) {
         if (toAcknowledge(reader, nowNanos).equals(OptionalLong.of(receipt))) {
             promises.giveBack(reader);
@@ -243,7 +246,7 @@ public class Candidacy {
         return promises.to(reader, nowNanos).isEmpty();
     }
 
-    /** A reader has stopped, and reads no more answers. */
+    /** Ends the promise to a reader that has stopped and reads no more answers. */
     public void closed(String reader) {
         promises.giveBack(reader);
     }
@@ -265,7 +268,10 @@ public class Candidacy {
         }
     }
 
-    /** Giving up comes before the result of a check, because nobody leads meanwhile. */
+    /**
+     * Returns the agent's next step. Giving up a token takes priority over reporting a check's result, because the
+     * group has no working leader until then.
+     */
     public Step next(long nowNanos) {
         Step step = nextAboutLead(nowNanos);
         if (refusesTraffic) {
@@ -300,7 +306,7 @@ public class Candidacy {
         promises.retainOnly(connected);
     }
 
-    /** The parameters are explained at {@link #applicationEnded}. */
+    /** Decides how the member may leave. The parameters are explained at {@link #applicationEnded}. */
     public Goodbye goodbye(boolean applicationEnded, Set<String> connected, long nowNanos) {
         if (applicationEnded) {
             applicationEnded(connected);

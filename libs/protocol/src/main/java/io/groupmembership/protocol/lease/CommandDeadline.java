@@ -26,7 +26,7 @@ public class CommandDeadline {
         killAtNanos = time.killAt(promiseEndsNanos);
     }
 
-    /** The member has made this promise for the run's token, or has prolonged it. */
+    /** Moves the deadlines after the member has made or prolonged a promise for the run's token. */
     public void extend(long promiseEndsNanos, StopTime time, long nowNanos) {
         if (!isStopping(nowNanos)) {
             terminateAtNanos = time.terminateAt(promiseEndsNanos);

@@ -25,8 +25,8 @@ public class GrantedLease {
      * Creates the lease for a member that had another monitor.
      *
      * @param takenOverNanos the time at which the change of monitors was applied here
-     * @param nodeLeaseNanos A
-     * @param longestNanos Lmax
+     * @param nodeLeaseNanos the duration of a node's lease (A)
+     * @param longestNanos the longest lease that this incarnation was ever granted (Lmax)
      */
     public GrantedLease(long takenOverNanos, long nodeLeaseNanos, long longestNanos, Drift drift) {
         granted = true;
@@ -34,9 +34,9 @@ public class GrantedLease {
     }
 
     /**
-     * An authentic ack arrived.
+     * Extends the lease for an authentic ack, unless the monitor has stopped confirming.
      *
-     * @param termNanos L
+     * @param termNanos the duration of the lease to grant (L)
      * @return whether to confirm it, with that L
      */
     public boolean acked(long nowNanos, long termNanos) {
@@ -51,7 +51,7 @@ public class GrantedLease {
         return true;
     }
 
-    /** Stops confirming. */
+    /** Stops confirming acks, so that the lease is never extended again. */
     public void promise() {
         promised = true;
     }

@@ -27,20 +27,23 @@ public class Lending {
         boundNanos = OptionalLong.empty();
     }
 
-    /** A view shows that the nodes have bound the membership to a run. */
+    /** Records when a view first showed that the nodes have bound the membership to a run. */
     public void bound(long nowNanos) {
         if (boundNanos.isEmpty()) {
             boundNanos = OptionalLong.of(nowNanos + CLOCK_STEP_NANOS);
         }
     }
 
-    /** Whether the nodes decide what a process that may not have the incarnation means for the membership. */
+    /**
+     * Returns whether a process started after the nodes had bound the membership to a run. If so, the nodes decide
+     * whether the membership ends, and the agent need not join again.
+     */
     public boolean isLeftToNodes(long startedNanos) {
         OptionalLong bound = boundNanos;
         return bound.isPresent() && startedNanos - bound.getAsLong() > 0;
     }
 
-    /** @param startedNanos the start of its run, by the boot clock, or slightly later */
+    /** @param startedNanos the start of the requesting process's run, by the boot clock, or slightly later */
     public boolean mayHave(long startedNanos) {
         return startedNanos - sinceNanos < 0;
     }

@@ -15,7 +15,7 @@ package io.groupmembership.protocol.lease;
  * <p>Invariant: an incarnation is adopted only if it is greater than all earlier ones. Not thread-safe.
  */
 public class MemberHeartbeat {
-    /** No answer. */
+    /** Returned instead of an ack's number if nothing should be sent. */
     public static final long NONE = 0;
 
     private static final int MAX_REPEATS = 3;
@@ -103,11 +103,11 @@ public class MemberHeartbeat {
     }
 
     /**
-     * An ack was confirmed.
+     * Handles the monitor's confirmation of an ack, which may extend the lease.
      *
      * @param ackSentNanos the time at which this process sent it, by its own clock; the confirmation returns it from
      *     the ack
-     * @param grantedNanos L
+     * @param grantedNanos the duration of the lease that the monitor has granted
      * @return whether the confirmation counted
      */
     public boolean confirmed(

@@ -36,10 +36,10 @@ public class MemberLease {
     }
 
     /**
-     * An ack was confirmed, by a new datagram.
+     * Extends the lease for a confirmation that {@link #isNews} has accepted.
      *
      * @param ackSentNanos the time at which this process sent the ack, by its own clock
-     * @param grantedNanos L
+     * @param grantedNanos the duration of the lease that the monitor has granted (L)
      */
     public void confirm(long ackSentNanos, long grantedNanos, long nowNanos) {
         if (ackSentNanos - nowNanos > 0) {
@@ -57,7 +57,7 @@ public class MemberLease {
         return confirmed && deadlineNanos - nowNanos > 0;
     }
 
-    /** The remaining time for which it may; not positive if it may not. */
+    /** Returns how much longer the process may act as a member; not positive if it may not. */
     public long leftNanos(long nowNanos) {
         return confirmed ? deadlineNanos - nowNanos : 0;
     }

@@ -23,7 +23,7 @@ public class NodeLease {
     private boolean held;
     private long endNanos;
 
-    /** @param termNanos A */
+    /** @param termNanos the duration of the node's lease (A) */
     public NodeLease(long termNanos) {
         this.termNanos = termNanos;
     }
@@ -35,7 +35,10 @@ public class NodeLease {
         made++;
     }
 
-    /** A number for this node was applied; false if this process did not generate it, or did so long ago. */
+    /**
+     * Extends the lease when the node applies a committed number. Returns false if this process did not generate that
+     * number, or did so long ago.
+     */
     public boolean applied(long number) {
         for (int i = 0; i < Math.min(made, REMEMBERED); i++) {
             if (numbers[i] == number) {

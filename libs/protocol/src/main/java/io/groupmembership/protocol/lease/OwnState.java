@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that an agent needs to know about its member: the data of an event of type {@code member}.
  *
- * @param view of the group; if there is a reason, the first view without the member
+ * @param view the group's view number; if {@code reason} is set, the first view without the member
  * @param incarnation the agent's own while it is a member, otherwise that of a successor, or 0
  * @param reason why the agent's incarnation has left; null if it has not, or if that is no longer on record
  * @param leadOrder the member with the lowest order leads; 0 if it can't lead
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param outlasts whether its group outlasts outages of the nodes, so that promises must be short
  * @param revoked whether it is on its way out of such a group
  * @param wasDrained whether it was drained when it left; null if it has not, or if that is no longer on record
- * @param shards with the position of this state; null unless it is a member
+ * @param shards the member's shards, with the log position of this state; null unless it is a member
  * @param idle whether it neither leads, nor is next in line, nor takes shards. A change may wait for the next
  *     repetition
  * @param terminating whether its pod is being deleted

@@ -52,7 +52,7 @@ public class Ownership {
 
     private String reader = NOBODY;
 
-    /** A request of the reader that has left may still be on its way. */
+    /** The last reader that left. A delayed request from it must not make it the reader again. */
     private String former = NOBODY;
 
     private int capacity;
@@ -60,7 +60,7 @@ public class Ownership {
     private long promisedNanos;
     private long askedNanos;
 
-    /** Versions begin at the time, so that those of earlier incarnations and agents are smaller. */
+    /** Starts the version numbers at the current time, so that those of earlier incarnations and agents are smaller. */
     public Ownership(long nowNanos) {
         version = Math.max(1, nowNanos);
         promisedNanos = nowNanos;
@@ -110,10 +110,11 @@ public class Ownership {
     // ---- the reader
 
     /**
-     * Call this once for each request.
+     * Records a request for shards, whose sender becomes the reader if there is none. Call this once per request.
      *
      * @param most how many shards the reader takes; 0 gives all back
-     * @param done the reader works on no shard that this version lacks, and ignores older ones; 0 if it names none
+     * @param done the version of the answer that the reader acknowledges, or 0. It has stopped all shards that are not
+     *     in that answer, and ignores older answers
      */
     public void asks(String name, int most, long done, long nowNanos) {
         expire(nowNanos);
@@ -166,7 +167,10 @@ public class Ownership {
         return after != version || (leftNanos > 0 && leaseEndsNanos - promisedNanos > leftNanos / 5);
     }
 
-    /** Call this before the answer is sent. Other readers get no shards, and version 0. */
+    /**
+     * Builds an answer and records its promise, so call this before sending. Other readers get no shards, and version
+     * 0.
+     */
     public Answer answer(String name, long leaseEndsNanos, long nowNanos) {
         expire(nowNanos);
         if (!isReader(name)) {
@@ -210,7 +214,7 @@ public class Ownership {
         return FOREVER_NANOS;
     }
 
-    /** The reader has stopped all shards for good, and ignores all answers that it has been sent. */
+    /** Removes a reader that has stopped all shards for good, and ignores all answers that it has been sent. */
     public void leaves(String name, long nowNanos) {
         former = name;
         if (isReader(name)) {

@@ -26,7 +26,7 @@ public class Promises {
     /** The latest promise to each reader. It ends last, because a lease never gets shorter. */
     private final Map<String, Promise> promises = new HashMap<>();
 
-    /** Call this before the answer is sent. */
+    /** Records a promise. Call this before the answer is sent. */
     public void make(String reader, long token, long untilNanos, long nowNanos) {
         dropExpired(nowNanos);
         boolean hasRoom = promises.size() < MAX_READERS || promises.containsKey(reader);
@@ -39,14 +39,14 @@ public class Promises {
         return Optional.ofNullable(promises.get(reader));
     }
 
-    /** The reader has stopped, and ignores all answers that it has been sent so far. */
+    /** Ends the promise to a named reader that has stopped, and ignores all answers that it has been sent so far. */
     public void giveBack(String reader) {
         if (!reader.equals(UNNAMED)) {
             promises.remove(reader);
         }
     }
 
-    /** All other readers are gone. */
+    /** Drops the promises to all other readers. Call this only when they are known to be gone. */
     public void retainOnly(Set<String> readers) {
         promises.keySet().retainAll(readers);
     }

@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes have on record for one member.
+ * The shards that the nodes have on record for one member.
  *
- * @param position of the state in the log; a list with a larger one is newer
+ * @param position the log position of this state; a list with a larger one is newer
  * @param count how many shards the group has
  * @param capacity how many shards the member takes at most
  * @param recalled the shards that it still owns, but should release
- * @param failures as the member has reported them; null if the cluster's format level is too low for that
+ * @param failures the failures that the member has reported; null if the cluster's format level is too low for that
  */
 public record ShardList(
         long position,

@@ -7,9 +7,9 @@ package io.groupmembership.protocol.lease;
  * what is left of a lease when the next heartbeat is due, or a healthy leader would be stopped. A time that does not
  * fit shrinks to half of that room, and the other half is for late heartbeats.
  *
- * @param nanos between SIGTERM and SIGKILL
+ * @param nanos the time between SIGTERM and SIGKILL
  * @param marginNanos the time for the killed processes to end
- * @param roomNanos every shorter stop time fits the policy
+ * @param roomNanos the exclusive upper bound of the stop times that fit the group's policy
  */
 public record StopTime(long nanos, long marginNanos, long roomNanos, Fit fit) {
     private static final long MARGIN_NANOS = 250_000_000;

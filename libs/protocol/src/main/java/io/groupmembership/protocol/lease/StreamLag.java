@@ -26,7 +26,7 @@ public class StreamLag {
     private long knownView;
     private long heardView;
 
-    /** 0 if the last event was about the whole group. */
+    /** The log position of the stream's last event; 0 if that event was about the whole group. */
     private long knownPosition;
 
     private long heardPosition;
@@ -55,8 +55,8 @@ public class StreamLag {
     }
 
     /**
-     * @param position of the last change of the member's state; 0 if this heartbeat does not say
-     * @param intervalNanos between heartbeats; 0 if this one does not say
+     * @param position the log position of the last change of the member's state; 0 if this heartbeat does not say
+     * @param intervalNanos the time between heartbeats; 0 if this one does not say
      */
     public void heardOf(long view, long position, long intervalNanos, long nowNanos) {
         if (!isBehind()) {
@@ -84,12 +84,12 @@ public class StreamLag {
         restEndsNanos = OptionalLong.empty();
     }
 
-    /** The stream has brought a view of the whole group. */
+    /** Records that the stream has delivered a view of the whole group. */
     public void reached(long view) {
         reached(view, 0);
     }
 
-    /** The stream has brought the member's own state. */
+    /** Records that the stream has delivered the member's own state. */
     public void reached(long view, long position) {
         knownView = view;
         knownPosition = position;
@@ -104,7 +104,7 @@ public class StreamLag {
         return SECOND_NANOS << MAX_DOUBLINGS;
     }
 
-    /** A stream was requested, or has brought some bytes. */
+    /** Records that a stream was requested, or has delivered some bytes. */
     public void progressed(long nowNanos) {
         progressNanos = nowNanos;
     }

@@ -50,7 +50,7 @@ public record KeyWatchCursor(Selection selection, KeyPosition position, Optional
      * One batch of events.
      *
      * @param next the cursor of a watcher that has received the events
-     * @param more whether the state has more for it
+     * @param more whether more events may be ready for the watcher
      */
     public record Step(List<Event> events, KeyWatchCursor next, boolean more) {}
 

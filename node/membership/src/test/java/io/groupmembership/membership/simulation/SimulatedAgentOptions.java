@@ -96,7 +96,7 @@ record SimulatedAgentOptions(
     }
 
     @Override
-    public boolean isNamed() {
+    public boolean hasExplicitMemberId() {
         return true;
     }
 
@@ -111,7 +111,7 @@ record SimulatedAgentOptions(
     }
 
     @Override
-    public boolean movesFailing() {
+    public boolean movesFailingShards() {
         return true;
     }
 

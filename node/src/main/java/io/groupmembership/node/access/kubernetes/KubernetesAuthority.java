@@ -55,7 +55,7 @@ public final class KubernetesAuthority implements AccessAuthority {
     /**
      * @param credentials a directory with the files token, ca.crt and perhaps namespace, as in a pod
      * @param allowedNamespaces a label selector of the namespaces whose pods may join; empty: all
-     * @param clock nanoseconds
+     * @param clock returns the time in nanoseconds
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
     public KubernetesAuthority(URI server, Path credentials, Optional<String> allowedNamespaces, LongSupplier clock) {

@@ -42,7 +42,7 @@ public final class KubernetesPodSource implements PodSource {
     /**
      * @param credentials a directory with the files token and ca.crt, as in a pod
      * @param required whether the node authenticates callers with the API server, and so must have one
-     * @param clock nanoseconds
+     * @param clock returns the time in nanoseconds
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
     public KubernetesPodSource(URI server, Path credentials, boolean required, LongSupplier clock) {

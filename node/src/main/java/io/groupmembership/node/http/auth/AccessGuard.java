@@ -4,9 +4,9 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.access.AccessAuthority;
 import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
-import io.groupmembership.node.access.AdditionalRight;
 import io.groupmembership.node.access.Authentication;
 import io.groupmembership.node.access.Caller;
+import io.groupmembership.node.access.ExtraKvPermission;
 import io.groupmembership.node.access.Operation;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.access.PodSelfAccess;
@@ -255,10 +255,10 @@ public class AccessGuard {
 
     private record RightDecision(ResourceAttributes right, AccessDecision decision) {}
 
-    /** Decides on the operation's right, and then on the {@link AdditionalRight} if the request needs one. */
+    /** Decides on the operation's right, and then on the {@link ExtraKvPermission} if the request needs one. */
     private CompletableFuture<RightDecision> decideAll(
             RoutingContext http, Caller caller, Operations.Match match, ResourceAttributes wanted) {
-        Optional<ResourceAttributes> second = AdditionalRight.of(caller, match, wanted, name -> isTrue(http, name));
+        Optional<ResourceAttributes> second = ExtraKvPermission.of(caller, match, wanted, name -> isTrue(http, name));
         return decide(caller, match, wanted)
                 .thenCompose(first -> first instanceof AccessDecision.Allow && second.isPresent()
                         ? control.decide(caller, second.get()).thenApply(next -> new RightDecision(second.get(), next))

@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.configuration;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.raft.FormatLevelHold;
+import io.groupmembership.node.raft.FormatLevelCap;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.replica.FormatGate;
 import io.groupmembership.node.raft.replica.RefusedException;
@@ -27,7 +27,7 @@ record NewPeerCheck(RaftNode raft) {
 
     /**
      * Blocks until the peers may be added. The format level then stays at one that they support until
-     * {@link FormatLevelHold#release}.
+     * {@link FormatLevelCap#release}.
      *
      * @throws RefusedException if a peer can't take part
      * @throws UnavailableException if a peer does not answer

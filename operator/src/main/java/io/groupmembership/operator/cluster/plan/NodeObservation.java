@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A pod of the StatefulSet, and the state that its node reports.
  *
- * @param ordinal from 0
+ * @param ordinal the pod's ordinal in the StatefulSet, starting at 0
  * @param nodeId the pod's name
  * @param ready whether the pod is ready
  * @param terminating whether the pod was deleted but still exists

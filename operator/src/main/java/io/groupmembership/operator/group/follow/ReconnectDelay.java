@@ -18,8 +18,8 @@ final class ReconnectDelay {
     private ReconnectDelay() {}
 
     /**
-     * @param failures in a row; 0 after a working stream
-     * @param contradictions in a row
+     * @param failures the number of consecutive failures; 0 after a working stream
+     * @param contradictions the number of consecutive contradictions
      * @param random 0 to 1
      */
     static Duration of(int failures, int contradictions, double random) {

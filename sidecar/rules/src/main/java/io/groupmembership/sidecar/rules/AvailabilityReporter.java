@@ -4,7 +4,7 @@ import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.rules.command.CommandController;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
 import io.groupmembership.sidecar.rules.membership.WatchStage;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
@@ -18,7 +18,7 @@ import io.groupmembership.sidecar.rules.shard.MemberShards;
  * also stalled if its application waits for the lead or for shards, and the end of the lease would stop nothing. Only
  * the nodes know whether it holds work that another member could do, so they decide what follows.
  */
-public final class AvailabilityReporter extends AgentPart {
+public final class AvailabilityReporter extends AgentContextSupport {
 
     private final ReaderRegistry readers;
     private final MemberShards shards;

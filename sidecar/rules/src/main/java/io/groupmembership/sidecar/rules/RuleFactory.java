@@ -3,7 +3,7 @@ package io.groupmembership.sidecar.rules;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.ProtocolFactory;
+import io.groupmembership.sidecar.rules.context.LeaseProtocolFactory;
 import io.groupmembership.sidecar.rules.lease.ApplicationLease;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.membership.StreamSuspension;
@@ -11,7 +11,7 @@ import io.groupmembership.sidecar.rules.reader.JobLocks;
 import java.util.random.RandomGenerator;
 
 /** Creates the parts of an agent that the simulator replaces to break one rule at a time. */
-public class RuleFactory extends ProtocolFactory {
+public class RuleFactory extends LeaseProtocolFactory {
 
     public RuleFactory(Machine machine, RandomGenerator random) {
         super(machine, random);

@@ -5,7 +5,7 @@ import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
 import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** What the agent knows about its application: whether it works, and how long it has to stop. */
-public final class ApplicationState extends AgentPart {
+public final class ApplicationState extends AgentContextSupport {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**

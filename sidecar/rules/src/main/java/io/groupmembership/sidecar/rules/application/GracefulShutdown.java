@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.rules.application;
 
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  *   <li>The member gives up the lead as soon as no promise is left.
  * </ol>
  */
-public class GracefulShutdown extends AgentPart {
+public class GracefulShutdown extends AgentContextSupport {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration QUICK_EXIT = Duration.ofMillis(500);
 

@@ -4,7 +4,7 @@ import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.membership.CommandStatus;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
@@ -27,7 +27,7 @@ import java.util.OptionalInt;
  *       none of them may continue as a member.
  * </ul>
  */
-public sealed class CommandController extends AgentPart implements CommandStatus
+public sealed class CommandController extends AgentContextSupport implements CommandStatus
         permits WhileMemberController, WhileLeaderController, PerShardController {
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
@@ -37,7 +37,7 @@ public sealed class CommandController extends AgentPart implements CommandStatus
         /**
          * Start the command. Report the result to the run before asking for the next instruction.
          *
-         * @param variables in addition to those that every run gets
+         * @param variables the environment variables to set in addition to those that every run gets
          */
         record Start(CommandRun run, Map<String, String> variables, CommandRun.Deadlines deadlines)
                 implements Instruction {}

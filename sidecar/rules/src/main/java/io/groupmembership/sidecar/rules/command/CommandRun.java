@@ -4,7 +4,7 @@ import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the command. It keeps its launcher's deadlines up to date, as {@link CommandDeadline} decides. */
-public final class CommandRun extends AgentPart {
+public final class CommandRun extends AgentContextSupport {
     /** The exit code of a process that SIGKILL has ended. */
     public static final int KILLED = 137;
 

@@ -47,7 +47,7 @@ public final class PerShardController extends CommandController {
             MemberShards shards) {
         super(context, application, shutdown, lifecycle);
         this.shards = shards;
-        failing = new ShardFailureTracker(timer, settings::movesFailing);
+        failing = new ShardFailureTracker(timer, settings::movesFailingShards);
     }
 
     @Override

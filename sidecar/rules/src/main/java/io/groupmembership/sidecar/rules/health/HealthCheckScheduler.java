@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.rules.health;
 
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.pod.PreStopHooks;
 import io.groupmembership.sidecar.rules.timing.RequestSlot;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * Decides when to check the application, and what follows from its {@link HealthTracker}. An application that runs only
  * on the leader is checked only then, and its failure ends the member's lead.
  */
-public final class HealthCheckScheduler extends AgentPart {
+public final class HealthCheckScheduler extends AgentContextSupport {
     private final ApplicationState application;
     private final PreStopHooks hooks;
     private final Optional<HealthTracker> health;

@@ -4,7 +4,7 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.output.ExitCode;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The methods that take a result return whether to try another node.
  */
-public final class JoinStage extends AgentPart implements MemberLifecycle.Stage {
+public final class JoinStage extends AgentContextSupport implements MemberLifecycle.Stage {
 
     /** The delay between attempts while a container already runs, but the kubelet has not reported that yet. */
     private static final Duration CONTAINER_START_DELAY = Duration.ofMillis(200);
@@ -280,7 +280,7 @@ public final class JoinStage extends AgentPart implements MemberLifecycle.Stage 
 
     private void onNameTaken(long predecessor) {
         String name = settings.memberId() + " of " + settings.group();
-        if (settings.skips()) {
+        if (settings.skipsUnlessLeader()) {
             lifecycle.end(ExitCode.SKIPPED, "skipping the command, because another process is the member " + name);
             return;
         }

@@ -3,7 +3,7 @@ package io.groupmembership.sidecar.rules.membership;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.output.ExitCode;
@@ -19,7 +19,7 @@ import java.util.Optional;
  * member is revoked instead: it stays in the view, without work, until its lease has expired. In a group that outlasts
  * outages, the agent waits for the much shorter promise instead, and then {@linkplain LeaseRelease releases the lease}.
  */
-public final class LeaveStage extends AgentPart implements MemberLifecycle.Stage {
+public final class LeaveStage extends AgentContextSupport implements MemberLifecycle.Stage {
     /** The timeout for the first attempts of a member with work. It is short in case the node is frozen. */
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(700);
 

@@ -9,7 +9,7 @@ import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.membership.UnreachableBackoff.HeartbeatOutcome;
 import io.groupmembership.sidecar.rules.output.ExitCode;
@@ -44,7 +44,7 @@ import java.util.function.Supplier;
  *   <li>If a stop is requested: leave ({@link LeaveStage}). If a join has no response yet, or must wait: withdraw it.
  * </ol>
  */
-public final class MemberLifecycle extends AgentPart {
+public final class MemberLifecycle extends AgentContextSupport {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(200);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
     private static final Duration STABLE_TIME = Duration.ofMinutes(1);

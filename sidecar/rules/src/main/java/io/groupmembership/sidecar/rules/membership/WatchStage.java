@@ -5,7 +5,7 @@ import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import io.groupmembership.sidecar.rules.timing.Backoff;
 import io.groupmembership.sidecar.rules.timing.RequestSlot;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps its position while the agent repeats its join, so that it misses no change.
  */
-public final class WatchStage extends AgentPart implements MemberLifecycle.Stage {
+public final class WatchStage extends AgentContextSupport implements MemberLifecycle.Stage {
 
     private static final Duration STABLE_STREAM_TIME = Duration.ofSeconds(5);
     private static final int MAX_DOUBTS = 3;
@@ -109,7 +109,7 @@ public final class WatchStage extends AgentPart implements MemberLifecycle.Stage
         // an older node must send at least one event, which shows what kind of stream it is
         long after = streamKind == StreamKind.OWN_STATE ? knownView - 1 : knownView;
         // a job is skipped if another member has led since its join, which only the views in between show
-        Optional<UUID> instance = Optional.of(member.snapshot().instance()).filter(_ -> !settings.skips());
+        Optional<UUID> instance = Optional.of(member.snapshot().instance()).filter(_ -> !settings.skipsUnlessLeader());
         return Optional.of(new LifecycleAction.Watch(
                 this, incarnation, instance, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(after)));
     }

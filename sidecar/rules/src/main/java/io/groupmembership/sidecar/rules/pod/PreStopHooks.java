@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.rules.pod;
 
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * Lets each container's preStop hook run once for each run of the command, whether the launcher or the kubelet asks
  * first. The other one waits for its end. A standby runs no hook.
  */
-public final class PreStopHooks extends AgentPart {
+public final class PreStopHooks extends AgentContextSupport {
     private record Progress(long token, long beganNanos, boolean isDone) {}
 
     private final ApplicationState application;

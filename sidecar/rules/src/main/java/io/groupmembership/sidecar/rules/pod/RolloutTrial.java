@@ -3,14 +3,14 @@ package io.groupmembership.sidecar.rules.pod;
 import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 
 /**
  * Decides whether a pod's release is known to work, so that Kubernetes may count the pod as ready. The trial is passed
  * once the pod has led and been ready for the trial's time without a break, and its liveness probes pass. It is also
  * passed once the operator says that another pod of the release has passed it.
  */
-public final class RolloutTrial extends AgentPart {
+public final class RolloutTrial extends AgentContextSupport {
     private final ApplicationState application;
     private final PodProbes probes;
     private boolean passed;

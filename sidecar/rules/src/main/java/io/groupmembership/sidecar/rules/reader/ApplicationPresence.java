@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.rules.reader;
 
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.MemberState;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  *       repeated join makes the nodes check the pod. It is missing if it is not present, and they can't decide.
  * </ol>
  */
-public final class ApplicationPresence extends AgentPart {
+public final class ApplicationPresence extends AgentContextSupport {
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(3);
     private static final Duration MIN_DELAY = Duration.ofSeconds(1);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);

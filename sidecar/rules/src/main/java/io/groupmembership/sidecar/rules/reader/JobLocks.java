@@ -1,7 +1,7 @@
 package io.groupmembership.sidecar.rules.reader;
 
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -9,7 +9,7 @@ import java.util.Map;
  * Gives each named job to one reader of a leading member at a time. The reader keeps the job for as long as it has a
  * promise, even without a connection, because its process may still be working.
  */
-public class JobLocks extends AgentPart {
+public class JobLocks extends AgentContextSupport {
 
     private final Map<String, String> jobsByReader = new HashMap<>();
 

@@ -6,7 +6,7 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Answers the readers of the local API, and keeps track of what they were promised. A reader is a process of the
  * application that asks the agent whether its member leads.
  */
-public final class ReaderRegistry extends AgentPart {
+public final class ReaderRegistry extends AgentContextSupport {
     /** How often a reader whose answer is withheld must ask again. Its requests make the nodes check its pod. */
     public static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

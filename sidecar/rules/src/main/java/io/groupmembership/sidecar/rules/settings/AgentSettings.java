@@ -23,7 +23,7 @@ public interface AgentSettings {
     String memberName();
 
     /** Whether the user has set the memberId. */
-    boolean isNamed();
+    boolean hasExplicitMemberId();
 
     boolean isPod();
 
@@ -50,7 +50,7 @@ public interface AgentSettings {
     Optional<Duration> perShard();
 
     /** Whether other members should take the shards whose commands keep failing. */
-    boolean movesFailing();
+    boolean movesFailingShards();
 
     /** The member takes no more shards than this, whatever its application asks for. */
     default int maxShards() {
@@ -108,7 +108,7 @@ public interface AgentSettings {
         return hasCommand() && isLeased();
     }
 
-    default boolean skips() {
+    default boolean skipsUnlessLeader() {
         return whileLeader().filter(WhileLeaderOptions::orSkip).isPresent();
     }
 
@@ -127,6 +127,6 @@ public interface AgentSettings {
      * named after their host are more likely different members. The nodes themselves know which pod replaces another.
      */
     default Optional<Duration> replacesAfter() {
-        return isNamed() ? Optional.of(isPod() ? Duration.ZERO : NOTICE) : Optional.empty();
+        return hasExplicitMemberId() ? Optional.of(isPod() ? Duration.ZERO : NOTICE) : Optional.empty();
     }
 }

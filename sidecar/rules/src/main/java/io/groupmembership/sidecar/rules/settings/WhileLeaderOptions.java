@@ -8,6 +8,6 @@ import java.time.Duration;
  * @param stopTime the time between SIGTERM and SIGKILL, unless the group's policy leaves less
  * @param isStopTimeGiven whether the user has chosen it
  * @param orSkip whether to run once, and only if the member leads at once
- * @param hold how long to keep the lead at least, from the command's start
+ * @param hold the minimum time to keep the lead, counted from the command's start
  */
 public record WhileLeaderOptions(Duration stopTime, boolean isStopTimeGiven, boolean orSkip, Duration hold) {}

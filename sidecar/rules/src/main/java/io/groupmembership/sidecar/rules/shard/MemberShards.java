@@ -7,7 +7,7 @@ import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
-import io.groupmembership.sidecar.rules.context.AgentPart;
+import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import io.groupmembership.sidecar.rules.timing.Backoff;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send
  * them on a stream of their own.
  */
-public final class MemberShards extends AgentPart {
+public final class MemberShards extends AgentContextSupport {
 
     /**
      * What the member tells the nodes: how many shards it can take, which it has released, and which are failing.
@@ -136,7 +136,7 @@ public final class MemberShards extends AgentPart {
     public void setFailures(List<ShardFailure> latest) {
         if (!latest.equals(failures)) {
             if (failures.isEmpty()
-                    && settings.movesFailing()
+                    && settings.movesFailingShards()
                     && ownership.list().failures() == null) {
                 log.warn("--move-failing has no effect until the cluster has format level 8");
             }

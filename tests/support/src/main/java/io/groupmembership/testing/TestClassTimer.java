@@ -18,7 +18,7 @@ import org.junit.platform.launcher.TestIdentifier;
  *
  * <p>Each line of {@code target/class-times} has the class, its duration and its processor time, both in milliseconds.
  */
-public final class ClassTimes implements TestExecutionListener {
+public final class TestClassTimer implements TestExecutionListener {
     /** The id of a class has one segment for the engine and one for the class. */
     private static final int SEGMENTS_OF_A_CLASS = 2;
 

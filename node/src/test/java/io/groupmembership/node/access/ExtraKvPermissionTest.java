@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class AdditionalRightTest {
+class ExtraKvPermissionTest {
     @Test
     void onlyAPodOfTheNamespaceNeedsNoRightForTheGroup() {
         assertThat(neededByAPodOf("shop", "PUT", "/groups/jobs/if-leader/7/kv/a"))
@@ -30,7 +30,7 @@ class AdditionalRightTest {
         Operations.Match match = Operations.CLIENT_PORT
                 .match(method, "/v1/namespaces/shop" + path)
                 .orElseThrow();
-        return AdditionalRight.of(
+        return ExtraKvPermission.of(
                 caller, match, match.operation().attributes(match.parameters(), false), "values"::equals);
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Keeps the format level from rising above that of a peer that this leader is adding. The other nodes don't know that
  * peer yet, but they ask this node before they raise the level, so it reports the peer's level in place of its own.
  */
-public final class FormatLevelHold {
+public final class FormatLevelCap {
     private final FormatSupport own;
     private final Replica replica;
     private final Supplier<CompletableFuture<Void>> logBarrier;
@@ -25,7 +25,7 @@ public final class FormatLevelHold {
     private volatile FormatSupport reported;
 
     /** @param logBarrier appends an entry to the log, and completes once this node has applied it */
-    FormatLevelHold(
+    FormatLevelCap(
             FormatSupport own, Duration requestTimeout, Replica replica, Supplier<CompletableFuture<Void>> logBarrier) {
         this.own = own;
         this.reported = own;

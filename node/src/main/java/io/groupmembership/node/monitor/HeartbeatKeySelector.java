@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * key. While it does not answer, each key is tried in turn. So a new secret does not fence members that don't know the
  * new key yet: a ping is repeated within its round.
  */
-final class KeySelector {
+final class HeartbeatKeySelector {
     private List<HeartbeatKey> keys;
     private @Nullable ClusterSecrets secrets;
     private int chosen;
     private boolean unanswered;
 
     /** @param keys the member's keys, the cluster's current one first */
-    KeySelector(List<HeartbeatKey> keys) {
+    HeartbeatKeySelector(List<HeartbeatKey> keys) {
         this.keys = keys;
     }
 

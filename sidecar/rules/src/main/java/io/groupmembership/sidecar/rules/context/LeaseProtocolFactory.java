@@ -17,12 +17,12 @@ import java.util.random.RandomGenerator;
  * Creates random identifiers, and the state machines of {@code protocol.lease}. The simulator overrides its methods to
  * break one rule at a time.
  */
-public class ProtocolFactory {
+public class LeaseProtocolFactory {
     private final Machine machine;
     private final RandomGenerator random;
 
     /** @param random must be unpredictable, because no two agents may draw the same instance */
-    public ProtocolFactory(Machine machine, RandomGenerator random) {
+    public LeaseProtocolFactory(Machine machine, RandomGenerator random) {
         this.machine = machine;
         this.random = random;
     }

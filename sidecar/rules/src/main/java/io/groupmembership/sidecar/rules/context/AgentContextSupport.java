@@ -6,16 +6,16 @@ import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import io.groupmembership.sidecar.rules.timing.WakeupTimer;
 
 /** The base class of the parts that need the {@link AgentContext}. It only makes its contents available as fields. */
-public abstract class AgentPart {
+public abstract class AgentContextSupport {
 
     protected final AgentContext context;
     protected final AgentSettings settings;
     protected final WakeupTimer timer;
     protected final AgentLog log;
-    protected final ProtocolFactory factory;
+    protected final LeaseProtocolFactory factory;
     protected final LocalMember member;
 
-    protected AgentPart(AgentContext context) {
+    protected AgentContextSupport(AgentContext context) {
         this.context = context;
         settings = context.settings();
         timer = context.timer();

@@ -6,11 +6,11 @@ import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class KeySelectorTest {
+class HeartbeatKeySelectorTest {
     private static final HeartbeatKey OLD = HeartbeatKey.of(7, "A".repeat(43) + "=");
     private static final HeartbeatKey IN_USE = HeartbeatKey.of(8, "B".repeat(42) + "A=");
 
-    private final KeySelector keys = new KeySelector(List.of(IN_USE, OLD));
+    private final HeartbeatKeySelector keys = new HeartbeatKeySelector(List.of(IN_USE, OLD));
 
     @Test
     void aMemberThatWasNotToldTheNewKeyIsReachedByARepeatedPing() {
@@ -34,7 +34,7 @@ class KeySelectorTest {
 
     @Test
     void theOnlyKeyIsRepeated() {
-        KeySelector one = new KeySelector(List.of(OLD));
+        HeartbeatKeySelector one = new HeartbeatKeySelector(List.of(OLD));
 
         assertThat(List.of(one.next(), one.next())).containsOnly(OLD);
     }

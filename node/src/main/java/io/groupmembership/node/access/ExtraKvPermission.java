@@ -7,8 +7,8 @@ import java.util.function.Predicate;
  * Finds the second right that some requests for keys need, because their responses reveal more than the operation's own
  * right covers.
  */
-public final class AdditionalRight {
-    private AdditionalRight() {}
+public final class ExtraKvPermission {
+    private ExtraKvPermission() {}
 
     /** @param isTrue whether a query parameter is true */
     public static Optional<ResourceAttributes> of(
