@@ -2,31 +2,21 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Checks a cluster and reports problems. */
 @Command(
         name = "check",
         description = "Report what is wrong with a cluster, and what to do.",
         footer = {"", "Exits with 1 if a check failed."})
-public final class CheckCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+public final class CheckCommand extends ApiCommand {
     private CheckCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     /** The command with its subcommand. */

@@ -4,10 +4,7 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.EvidenceRequest;
 import io.groupmembership.protocol.api.EvidenceResponse;
@@ -15,9 +12,7 @@ import io.groupmembership.protocol.api.Member;
 import io.groupmembership.protocol.api.View;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,22 +25,8 @@ import picocli.CommandLine.Parameters;
             "If it still runs, for example behind a broken network, two copies of its work "
                     + "run until its lease ends. A member that answers heartbeats is refused."
         })
-public final class DeclareDeadCommand implements Callable<Integer> {
+public final class DeclareDeadCommand extends GroupCommand {
     private static final int MAX_NAME = 64;
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
 
     @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
@@ -54,13 +35,13 @@ public final class DeclareDeadCommand implements Callable<Integer> {
     private boolean yes;
 
     public DeclareDeadCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
     public Integer call() throws IOException {
         ApiPath.checkMember(member);
-        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = groupClient();
         String path = ApiPath.group(namespace.namespace(), group);
         Member dead = Json.read(groupClient.send(Request.get(path)).body(), View.class).members().stream()
                 .filter(one -> one.memberId().equals(member))

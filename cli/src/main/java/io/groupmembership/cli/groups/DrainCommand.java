@@ -4,16 +4,12 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,21 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "A drain lasts for as long as the member's agent runs; with --keep, until --undo."
         })
-public final class DrainCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
-
+public final class DrainCommand extends GroupCommand {
     @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
@@ -62,7 +44,7 @@ public final class DrainCommand implements Callable<Integer> {
     private final MaxWaitOption maxWait = new MaxWaitOption();
 
     public DrainCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
@@ -75,7 +57,7 @@ public final class DrainCommand implements Callable<Integer> {
                 "POST",
                 ApiPath.member(namespace.namespace(), group, member),
                 Json.write(new AmendRequest(!undo, null, null, null, null, keep ? true : null)));
-        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = groupClient();
         byte[] body = groupClient.send(amend).body();
         if (waits) {
             maxWait.awaitCleared(() -> remainingWork(groupClient));

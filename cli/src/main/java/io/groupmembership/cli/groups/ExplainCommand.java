@@ -8,10 +8,7 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Member;
@@ -20,9 +17,7 @@ import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.SilentMembers;
 import io.groupmembership.protocol.api.View;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Tells whether a member is in its group, and why it was last removed. */
@@ -34,28 +29,14 @@ import picocli.CommandLine.Parameters;
             "-o json prints the record of the last removal, if there is one, with inGroup, "
                     + "and with the present membership as member."
         })
-public final class ExplainCommand implements Callable<Integer> {
+public final class ExplainCommand extends GroupCommand {
     private static final int NOT_FOUND = 404;
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
 
     @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     public ExplainCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

@@ -5,10 +5,9 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Groups;
@@ -17,7 +16,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,17 +23,9 @@ import picocli.CommandLine.Option;
 
 /** Lists the groups of one namespace, or of all. */
 @Command(name = "groups", description = "List groups, or delete an empty one.")
-public final class GroupsCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
+public final class GroupsCommand extends ApiCommand {
     @Mixin
     private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final StaleOption consistency = new StaleOption();
@@ -46,7 +36,7 @@ public final class GroupsCommand implements Callable<Integer> {
     private boolean allNamespaces;
 
     private GroupsCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     /** The command with its subcommand. */

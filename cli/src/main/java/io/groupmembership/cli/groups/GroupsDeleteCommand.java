@@ -7,16 +7,11 @@ import io.groupmembership.cli.ParentOptionsCheck;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Deletes a group without members. */
@@ -29,31 +24,17 @@ import picocli.CommandLine.Spec;
                     + "above the earlier ones. Exits with 4 if it has members, or if a member that "
                     + "joined with --keep may still return."
         })
-final class GroupsDeleteCommand implements Callable<Integer> {
+final class GroupsDeleteCommand extends GroupCommand {
     private static final int METHOD_NOT_ALLOWED = 405;
-
-    private final Invocation invocation;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
 
-    @Parameters(paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
-
     GroupsDeleteCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     record Deleted(String namespace, String group, boolean deleted) {}
@@ -62,7 +43,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
     public Integer call() {
         ParentOptionsCheck.refuse(spec, "gm groups delete GROUP -n NAMESPACE");
         Request delete = idempotency.apply(Request.write("DELETE", ApiPath.group(namespace.namespace(), group), null));
-        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = groupClient();
         Answer answer = groupClient.client().send(delete);
         if (ApiErrors.hasCode(answer, "unknown-group")) {
             throw new CliFailure(ExitCode.NOT_FOUND, groupClient.missingMessage());

@@ -7,11 +7,10 @@ import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.InstantConverter;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Removals;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,17 +28,9 @@ import picocli.CommandLine.Parameters;
         name = "history",
         description = "List who left a group or the namespace, or who led a group: when and why, newest first.",
         footer = {"", "gm explain GROUP MEMBER has the evidence."})
-public final class HistoryCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
+public final class HistoryCommand extends ApiCommand {
     @Mixin
     private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Only this group.")
     private Optional<String> group = Optional.empty();
@@ -63,7 +53,7 @@ public final class HistoryCommand implements Callable<Integer> {
     private Optional<Instant> at = Optional.empty();
 
     public HistoryCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

@@ -5,16 +5,12 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.LeadRequest;
 import io.groupmembership.protocol.api.LeadResponse;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -24,35 +20,21 @@ import picocli.CommandLine.Parameters;
         name = "lead",
         description = "Move the lead to a member, and wait until it has moved. Nobody loses traffic or shards.",
         footer = {"", "The leader keeps the lead until its application has stopped, as with gm drain."})
-public final class LeadCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+public final class LeadCommand extends GroupCommand {
     @Mixin
     private final MaxWaitOption maxWait = new MaxWaitOption();
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
 
     @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
 
     public LeadCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
     public Integer call() throws InterruptedException {
         ApiPath.checkMember(member);
-        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = groupClient();
         // nodes of 0.3.0 don't probe the member themselves
         if (groupClient.silent().stream().anyMatch(silent -> groupClient.isAbout(silent, member))) {
             throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead does not move");

@@ -4,16 +4,12 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.LeaveResponse;
 import io.groupmembership.protocol.api.PendingResponse;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,25 +25,11 @@ import picocli.CommandLine.Parameters;
                     + "revoked first, and removed when its lease expires. If its agent is still running, it "
                     + "joins again, as a new member: to prevent that, stop the agent."
         })
-public final class LeaveCommand implements Callable<Integer> {
+public final class LeaveCommand extends GroupCommand {
     private static final int REVOKED = 202;
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
-
-    @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
 
     @Parameters(index = "1", paramLabel = "MEMBER", description = "The member's id.")
     private String member = "";
@@ -60,7 +42,7 @@ public final class LeaveCommand implements Callable<Integer> {
     private Optional<Long> incarnation = Optional.empty();
 
     public LeaveCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     /** The output for a kept member that was out of its group. It has no incarnation, and no view changes. */
@@ -72,7 +54,7 @@ public final class LeaveCommand implements Callable<Integer> {
                 idempotency.apply(Request.write("DELETE", ApiPath.member(namespace.namespace(), group, member), null));
         Request guarded =
                 incarnation.map(n -> leave.query("incarnation", n.toString())).orElse(leave);
-        Answer answer = new GroupClient(servers.client(invocation), namespace.namespace(), group).send(guarded);
+        Answer answer = groupClient().send(guarded);
         if (answer.body().length == 0) {
             output.print(invocation, new NoLongerKept(namespace.namespace(), group, member), member + " left " + group);
         } else if (output.isJson()) {

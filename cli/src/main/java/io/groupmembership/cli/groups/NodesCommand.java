@@ -4,9 +4,8 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.MonitoredMembers;
@@ -14,22 +13,13 @@ import io.groupmembership.protocol.api.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Lists the nodes of the cluster, or the members that one of them monitors. */
 @Command(name = "nodes", description = "List the nodes, or the members that one node monitors; or change the nodes.")
-public final class NodesCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+public final class NodesCommand extends ApiCommand {
     @Mixin
     private final StaleOption consistency = new StaleOption();
 
@@ -37,7 +27,7 @@ public final class NodesCommand implements Callable<Integer> {
     private Optional<String> node = Optional.empty();
 
     public NodesCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

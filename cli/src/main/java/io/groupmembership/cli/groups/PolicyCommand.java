@@ -7,11 +7,8 @@ import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Policy;
@@ -19,32 +16,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Shows a group's policy, or changes the given options and leaves the others as they are. */
 @Command(name = "policy", description = "Show a group's policy; with options, change it first.")
-public final class PolicyCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+public final class PolicyCommand extends GroupCommand {
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
-
-    @Parameters(paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
 
     @Option(
             names = "--interval",
@@ -83,7 +64,7 @@ public final class PolicyCommand implements Callable<Integer> {
     private boolean endsOutlast;
 
     public PolicyCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

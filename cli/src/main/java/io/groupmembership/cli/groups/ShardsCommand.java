@@ -6,10 +6,7 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Answer;
@@ -25,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Stack;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -33,32 +29,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Shows who owns which shard of a group, finds the owner of a key, or sets the number of shards. */
 @Command(
         name = "shards",
         description = "Show who owns a group's shards, or set their number.",
         preprocessor = ShardsCommand.KeyAlias.class)
-public final class ShardsCommand implements Callable<Integer> {
+public final class ShardsCommand extends GroupCommand {
     private static final int MAX_RANGES = 8;
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
-
-    @Parameters(paramLabel = "GROUP", description = "The group's name.")
-    private String group = "";
 
     @Option(
             names = "--count",
@@ -93,13 +74,13 @@ public final class ShardsCommand implements Callable<Integer> {
     }
 
     public ShardsCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
     public Integer call() {
         String path = ApiPath.shards(namespace.namespace(), group);
-        GroupClient groupClient = new GroupClient(servers.client(invocation), namespace.namespace(), group);
+        GroupClient groupClient = groupClient();
         if (count.isPresent()) {
             if (key.isPresent()) {
                 throw new CliFailure(ExitCode.USAGE, "--count can't be combined with --key or --owner-of");

@@ -11,10 +11,10 @@ import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.EventStreamFollower;
 import io.groupmembership.cli.http.EventStreamFollower.SseEvent;
 import io.groupmembership.cli.http.NamespaceOption;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.View;
@@ -26,7 +26,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import picocli.CommandLine.Command;
@@ -44,22 +43,14 @@ import picocli.CommandLine.Parameters;
             "With -l every view still gets a line, which lists only matching members that joined or left.",
             "--exec runs COMMAND at the start and after changes, one run at a time, and repeats a run that fails."
         })
-public final class WatchCommand implements Callable<Integer> {
+public final class WatchCommand extends ApiCommand {
     /** How long all nodes may be down. It is long enough for a cluster to restart, so that the watch continues. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
     @Mixin
     private final NamespaceOption namespace = new NamespaceOption();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final SelectorOption selector = new SelectorOption();
@@ -90,7 +81,7 @@ public final class WatchCommand implements Callable<Integer> {
     private long seen;
 
     public WatchCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

@@ -7,16 +7,14 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.IdempotencyOption;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.NamespaceLimits;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,16 +32,8 @@ import picocli.CommandLine.Parameters;
             "Each limit of a namespace is its own, or else the default. The value unset "
                     + "removes one. Exits with 4 if the cluster's resource on Kubernetes sets limits."
         })
-public final class LimitsCommand implements Callable<Integer> {
+public final class LimitsCommand extends ApiCommand {
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,9})(Ki|Mi|Gi)?");
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Mixin
     private final IdempotencyOption idempotency = new IdempotencyOption();
@@ -67,7 +57,7 @@ public final class LimitsCommand implements Callable<Integer> {
     private Optional<String> heartbeats = Optional.empty();
 
     public LimitsCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

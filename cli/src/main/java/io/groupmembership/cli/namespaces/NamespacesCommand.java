@@ -5,9 +5,8 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
@@ -16,27 +15,17 @@ import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.Namespaces.Usage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Lists the namespaces that have data. */
 @Command(
         name = "namespaces",
         description = "Show how much each namespace uses.",
         footer = {"", "After a slash follows the namespace's limit, if it has one: see gm limits."})
-public final class NamespacesCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
+public final class NamespacesCommand extends ApiCommand {
     private NamespacesCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     /** The command with its subcommand. */

@@ -7,10 +7,9 @@ import io.groupmembership.cli.ParentOptionsCheck;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
@@ -18,9 +17,7 @@ import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.Namespaces;
 import java.net.HttpURLConnection;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,19 +32,11 @@ import picocli.CommandLine.Spec;
             "Its limits and its history stay. If its name is used again, views and tokens "
                     + "continue above the earlier ones. Exits with 4 if it has members."
         })
-final class NamespacesDeleteCommand implements Callable<Integer> {
+final class NamespacesDeleteCommand extends ApiCommand {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
-
-    private final Invocation invocation;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
-
-    @Mixin
-    private final OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "NAMESPACE", description = "The namespace to delete.")
     private String namespace = "";
@@ -63,7 +52,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
     private Duration wait = Duration.ofMinutes(2);
 
     NamespacesDeleteCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     record Deleted(String namespace, boolean deleted) {}

@@ -395,10 +395,6 @@ public class MemberMonitor {
         return suspected;
     }
 
-    boolean hasStoppedConfirming() {
-        return lease.isPromised();
-    }
-
     /** Stops confirming. When the lease has expired the member is gone, whether it answers or not. */
     void revoke(LeaveReason leaveReason, long nowNanos) {
         revoked = true;

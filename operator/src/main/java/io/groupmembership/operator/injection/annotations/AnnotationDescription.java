@@ -34,7 +34,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "lead",
                     "`ready`",
-                    "The pod [leads](../pods.md#who-leads) and gets shards only while it is ready. With `run`, a leader that [stays unready](../charts.md#an-unready-leader) hands over."),
+                    "The pod [leads](../pods.md#who-leads) and gets shards only while it is ready. With `run`, a leader that [stays unready](../leader-only.md#an-unready-leader) hands over."),
             new AnnotationDescription(
                     "priority",
                     "`\"10\"`",
@@ -52,7 +52,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "run",
                     "`while-leader`",
-                    "The container's command [runs only while the pod leads](../pods.md#run-only-on-the-leader). The"
+                    "The container's command [runs only while the pod leads](../leader-only.md). The"
                             + " annotations for the command, trials, stops and checks require it."),
             new AnnotationDescription(
                     "command",
@@ -61,7 +61,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "trial",
                     "`\"true\"`, `\"false\"` or `wait`",
-                    "Whether a new revision must pass a [trial](../charts.md#the-trial) as the leader, or [waits](../charts.md#previews-and-canaries) until the old one is gone."),
+                    "Whether a new revision must pass a [trial](../leader-only.md#the-trial) as the leader, or [waits](../leader-only.md#previews-and-canaries) until the old one is gone."),
             new AnnotationDescription(
                     "trial-time", "a duration", "How long its command must run and be ready. Default: `10s`."),
             new AnnotationDescription("trial-limit", "a duration", "How long it may lead until it has done so."),

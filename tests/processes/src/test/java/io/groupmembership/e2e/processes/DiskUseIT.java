@@ -38,7 +38,7 @@ class DiskUseIT {
                 .startAll();
         for (int round = 0; round < ROUNDS; round++) {
             churn(cluster);
-            // a new leader begins a new segment: a segment is full at 32 MiB only
+            // a new leader begins a new segment: a segment is full at 8 MiB only
             lead(cluster, cluster.followers().getFirst());
         }
 
