@@ -44,7 +44,7 @@ final class ClosedLoopLoad {
     private final Histogram nanos = new ConcurrentHistogram(1_000, 120_000_000_000L, 3);
     private final LongAdder done = new LongAdder();
     private final LongAdder retries = new LongAdder();
-    private final LongAdder lost = new LongAdder();
+
     private final AtomicLong lastAnswerNanos = new AtomicLong();
     private final AtomicLong longestGapNanos = new AtomicLong();
     private final AtomicLong lastDoneNanos = new AtomicLong();
@@ -55,11 +55,6 @@ final class ClosedLoopLoad {
         this.connector = target.connector();
         this.servers = target.servers();
         this.clients = clients;
-    }
-
-    /** Requests that no server answered in time. */
-    long lost() {
-        return lost.sum();
     }
 
     /** Runs until the time is up or the work is done. */
@@ -127,7 +122,6 @@ final class ClosedLoopLoad {
     private void recordResponse(long sentNanos, int acknowledged) {
         long now = System.nanoTime();
         if (acknowledged == 0) {
-            lost.increment();
             return;
         }
         if (sentNanos - recordFromNanos < 0) {

@@ -3,6 +3,8 @@ package io.groupmembership.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.cli.CannedServer;
+import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.BatchJoinResponse;
@@ -112,8 +114,8 @@ final class HeartbeatResponderTest {
                  {"memberId":"a","address":"h:1","incarnation":17,"monitor":"node-1","fenced":true,"metadata":{}}]}""";
         try (CannedServer server = CannedServer.json(200, view)) {
             new BenchGroup("bench-x", "127.0.0.1:5", List.of())
-                    .removeAllMembers(new io.groupmembership.cli.http.ApiClient(
-                            List.of(URI.create(server.url())), java.time.Duration.ofSeconds(10)));
+                    .removeAllMembers(new ApiClient(
+                            Connector.PLAIN, List.of(URI.create(server.url())), java.time.Duration.ofSeconds(10)));
             assertThat(server.seen()).extracting(CannedServer.Seen::method).containsExactly("GET", "POST");
             assertThat(server.seen().get(1).uri()).isEqualTo("/v1/namespaces/default/groups/bench-x/evidence");
             assertThat(server.seen().get(1).body())

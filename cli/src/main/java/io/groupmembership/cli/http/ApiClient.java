@@ -20,11 +20,6 @@ public final class ApiClient {
     private final List<URI> servers;
     private final NodeCalls calls;
 
-    /** Creates a client for servers without TLS, which sends no credentials. */
-    public ApiClient(List<URI> servers, Duration timeout) {
-        this(Connector.PLAIN, servers, timeout);
-    }
-
     /**
      * @param servers base URLs, at least one
      * @param timeout for one {@link #send}, including all attempts

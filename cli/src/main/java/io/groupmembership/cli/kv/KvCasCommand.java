@@ -3,12 +3,9 @@ package io.groupmembership.cli.kv;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.client.http.Request;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,22 +14,8 @@ import picocli.CommandLine.Parameters;
         name = "cas",
         description = "Set a value if the key still has a given version, or still does not exist.",
         footer = {"", "Exits with 4 if somebody else changed the key first."})
-public final class KvCasCommand implements Callable<Integer> {
+public final class KvCasCommand extends KvWriteCommand {
     private static final String ABSENT = "absent";
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final KeyOptions options = new KeyOptions();
-
-    @Mixin
-    private final IdempotencyOption idempotency = new IdempotencyOption();
-
-    @Mixin
-    private final FencingTokenOptions token = new FencingTokenOptions();
-
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-    private String key = "";
 
     @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - reads standard input.")
     private String value = "";
@@ -46,7 +29,7 @@ public final class KvCasCommand implements Callable<Integer> {
     private String version = "";
 
     public KvCasCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override

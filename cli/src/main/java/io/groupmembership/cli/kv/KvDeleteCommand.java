@@ -2,38 +2,20 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Request;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Deletes a key, whatever its version, or only at a given one. */
 @Command(name = "delete", description = "Delete a key.")
-public final class KvDeleteCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final KeyOptions options = new KeyOptions();
-
-    @Mixin
-    private final IdempotencyOption idempotency = new IdempotencyOption();
-
-    @Mixin
-    private final FencingTokenOptions token = new FencingTokenOptions();
-
-    @Parameters(paramLabel = "KEY", description = "The key.")
-    private String key = "";
-
+public final class KvDeleteCommand extends KvWriteCommand {
     @Option(names = "--version", paramLabel = "N", description = "Only if the key has this version.")
     private Optional<Long> version = Optional.empty();
 
     public KvDeleteCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     record Deleted(String namespace, String key, boolean deleted) {}

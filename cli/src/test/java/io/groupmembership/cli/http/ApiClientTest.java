@@ -21,7 +21,8 @@ final class ApiClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static ApiClient client(Duration timeout, String... servers) {
-        return new ApiClient(List.of(servers).stream().map(URI::create).toList(), timeout);
+        return new ApiClient(
+                Connector.PLAIN, List.of(servers).stream().map(URI::create).toList(), timeout);
     }
 
     @Test

@@ -34,10 +34,6 @@ public record NodeIdentity(
         ClusterFile.Node self,
         Optional<VolumeMetadata> volume,
         Optional<VolumeIdentity.Restored> restored) {
-    /** Creates the identity of a node that has a cluster file instead of {@link VolumeMetadata}. */
-    public static NodeIdentity ofClusterFile(Path dataDirectory, ClusterFile cluster, ClusterFile.Node self) {
-        return new NodeIdentity(dataDirectory, self.host(), cluster, self, Optional.empty(), Optional.empty());
-    }
 
     /**
      * Creates the identity from a formed volume.

@@ -65,9 +65,6 @@ public interface FailureDetector extends AutoCloseable {
     /** Reports that a stalled member holds work that another one could do. Dropped if there are too many at once. */
     void onReplaceable(long incarnation);
 
-    /** Returns the detector's metrics, as of the last pass of its loop. */
-    MonitorStats stats();
-
     /** Stops the event loop, and waits up to two seconds for it to end. No report begins afterwards. */
     @Override
     void close();

@@ -329,7 +329,7 @@ public final class HeartbeatDetector implements FailureDetector {
         beating = false;
     }
 
-    @Override
+    /** Returns the detector's metrics, as of the last pass of its loop. */
     public MonitorStats stats() {
         return published;
     }

@@ -15,11 +15,6 @@ import java.util.function.Supplier;
  * @param secrets returns the same object until something has changed
  */
 public record MemberKeyProvider(UUID clusterId, Supplier<ClusterSecrets> secrets) {
-    /** Derives keys from secrets that never change. */
-    public MemberKeyProvider(UUID clusterId, ClusterSecrets secrets) {
-        this(clusterId, () -> secrets);
-    }
-
     /** Returns the key that a joining member is given. */
     public HeartbeatKey of(String namespace, String group, String memberId, long incarnation) {
         return secrets.get().inUse().memberKey(clusterId, namespace, group, memberId, incarnation);

@@ -8,6 +8,7 @@ import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -41,7 +42,8 @@ public class InMemoryIdentity {
     @Produces
     @Singleton
     MemberKeyProvider memberKeys(NodeIdentity identity) {
-        return new MemberKeyProvider(identity.clusterId(), SecretsFile.read(Optional.empty(), identity.clusterId()));
+        ClusterSecrets secrets = SecretsFile.read(Optional.empty(), identity.clusterId());
+        return new MemberKeyProvider(identity.clusterId(), () -> secrets);
     }
 
     @Produces
@@ -49,9 +51,12 @@ public class InMemoryIdentity {
     NodeIdentity identity() {
         ClusterFile.Node self =
                 new ClusterFile.Node("node-1", "node-1.0", "127.0.0.1", 7701, 1, 2, 7731, InMemoryNode.adminPort(), 3);
-        return NodeIdentity.ofClusterFile(
+        return new NodeIdentity(
                 ProcessDirectory.PATH.resolve("in-memory-node"),
+                self.host(),
                 new ClusterFile("c0ffee00-0000-4000-8000-000000000000", "test", List.of(self)),
-                self);
+                self,
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -17,7 +17,6 @@ import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.node.monitor.FailureDetector;
-import io.groupmembership.node.monitor.MonitorStats;
 import io.groupmembership.node.plans.FailoverRunner;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
@@ -397,11 +396,6 @@ class DetectionOnThreeNodesTest {
 
         @Override
         public void onReplaceable(long incarnation) {}
-
-        @Override
-        public MonitorStats stats() {
-            throw new UnsupportedOperationException("nobody asks");
-        }
 
         @Override
         public void close() {}

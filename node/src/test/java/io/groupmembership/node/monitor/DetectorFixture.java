@@ -45,9 +45,10 @@ final class DetectorFixture implements AutoCloseable {
     static final int MISSES = 3;
     static final Duration TIMEOUT = Duration.ofSeconds(20);
     static final GroupKey GROUP = new GroupKey("default", "payments");
-    static final MemberKeyProvider KEYS = new MemberKeyProvider(
-            UUID.fromString("c0ffee00-0000-4000-8000-000000000000"),
-            ClusterSecrets.parse("5 " + Base64.getEncoder().encodeToString(new byte[32])));
+    private static final ClusterSecrets SECRETS =
+            ClusterSecrets.parse("5 " + Base64.getEncoder().encodeToString(new byte[32]));
+    static final MemberKeyProvider KEYS =
+            new MemberKeyProvider(UUID.fromString("c0ffee00-0000-4000-8000-000000000000"), () -> SECRETS);
 
     /** A probe result that the detector sent to a requester. */
     record Answer(String requester, PeerMessage.ProbeResult finding) {}

@@ -102,10 +102,6 @@ public final class SlimInformer<T extends HasMetadata, V extends SlimInformer.In
         return records.values().stream();
     }
 
-    public int size() {
-        return records.size();
-    }
-
     public void addListener(Listener<V> listener) {
         listeners.add(listener);
     }

@@ -78,7 +78,13 @@ class JoiningNodePatchTest {
                 1,
                 1,
                 FreePorts.next());
-        identity = NodeIdentity.ofClusterFile(data, new ClusterFile(clusterId, "demo", List.of()), node);
+        identity = new NodeIdentity(
+                data,
+                node.host(),
+                new ClusterFile(clusterId, "demo", List.of()),
+                node,
+                Optional.empty(),
+                Optional.empty());
         // a node ends when it notices that this file is missing
         Files.createFile(data.resolve(VolumeIdentity.FILE_NAME));
         start();
