@@ -20,7 +20,7 @@ final class DiskUsageSeries {
 
     private final List<Sample> samples = new ArrayList<>();
 
-    /** @param bytes of each node's directory */
+    /** @param bytes the size of each node's directory */
     record Sample(double seconds, long changes, List<Long> bytes) {
         long maxBytes() {
             return bytes.stream().mapToLong(Long::longValue).max().orElse(0);

@@ -39,7 +39,7 @@ public final class Kubectl {
 
     /**
      * @param environment the variables for kubectl; GM_KUBECTL can name another program
-     * @param context of the kubeconfig; empty for the current one
+     * @param context the context of the kubeconfig; empty for the current one
      */
     public Kubectl(Map<String, String> environment, Optional<String> context) {
         this.environment = Map.copyOf(environment);

@@ -28,7 +28,7 @@ public sealed interface RestartDecision {
     record GiveUp() implements RestartDecision {}
 
     /**
-     * @param exitStatus of the process
+     * @param exitStatus the exit status of the process
      * @param lastMessage its last message
      * @param ranFor how long it had run
      * @param lastBackoff the backoff before its last start, zero for the first

@@ -33,7 +33,7 @@ public final class SecurityOptionRules {
     }
 
     /**
-     * @param directory of the cluster, for the messages
+     * @param directory the directory of the cluster, for the messages
      * @param saved the saved options
      * @param implied the options that the files in the directory imply
      * @throws CliFailure if a file is missing, or the options contradict each other or the files

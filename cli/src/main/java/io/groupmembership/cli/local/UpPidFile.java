@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param ready whether a majority of the nodes has been ready since the start
  * @param nodes the process of each node
  * @param nodesStartedAtMillis when each of these processes began
- * @param nodesRevision of the {@link LocalNodes} that this cluster has applied: nodes that had to end have ended
+ * @param nodesRevision the revision of the {@link LocalNodes} that this cluster has applied: nodes that had to end have ended
  */
 public record UpPidFile(
         long pid,

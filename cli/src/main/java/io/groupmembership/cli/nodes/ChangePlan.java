@@ -233,7 +233,7 @@ final class ChangePlan {
     /**
      * Moves leadership away from a peer; empty if another node leads.
      *
-     * @param size of the cluster in which the others must have a majority
+     * @param size the size of the cluster in which the others must have a majority
      */
     private Optional<ChangeStep> moveLeadershipAway(RaftState.Peer from, int size) {
         if (!observed.leader().peerId().equals(from.peerId())) {

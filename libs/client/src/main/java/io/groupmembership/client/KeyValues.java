@@ -121,7 +121,7 @@ public final class KeyValues {
      * Returns the same keys, but a write takes effect only if the fencing token leads the group at that moment.
      * Otherwise it throws a {@link NotLeaderException}. Reads have no condition.
      *
-     * @param group of the same namespace
+     * @param group a group in the same namespace
      */
     public KeyValues ifLeader(String group, long token) {
         return fenced(group, "if-leader", token, () -> new NotLeaderException(group, token));

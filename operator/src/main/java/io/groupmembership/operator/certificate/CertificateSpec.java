@@ -48,7 +48,7 @@ record CertificateSpec(Subject subject, Duration authorityLifetime, CertificateT
     /**
      * Returns the subject of the webhook's certificate.
      *
-     * @param namespace of the webhook
+     * @param namespace the namespace of the webhook
      */
     static Subject webhook(String namespace) {
         return new Subject(

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The certificates of the nodes and the operator, as they were read from two Secrets.
  *
  * @param bundle the CAs in the nodes' Secret; empty if they are unreadable
- * @param credentials of the operator; present if they can be read, even if there is a fault
+ * @param credentials the credentials of the operator; present if they can be read, even if there is a fault
  * @param leaves the certificates themselves, by the name of their Secret
  * @param fault the first one in the user's Secrets, with the field and the Secret; it contains nothing secret
  */

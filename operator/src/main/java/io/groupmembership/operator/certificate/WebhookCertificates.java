@@ -28,7 +28,7 @@ public final class WebhookCertificates {
                 clock);
     }
 
-    /** @param namespace of the operator and the webhook */
+    /** @param namespace the namespace of the operator and the webhook */
     public static WebhookCertificates of(
             KubernetesClient client, String namespace, CertificateTimes times, InstantSource clock) {
         return new WebhookCertificates(

@@ -93,7 +93,7 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
     private final DefaultImage defaultImage;
     private final InstantSource clock;
 
-    /** @param defaultImage of the nodes, if the spec names none */
+    /** @param defaultImage the image of the nodes, if the spec names none */
     public ClusterReconciler(
             KubernetesClient kubernetes,
             NodeConnections connections,

@@ -43,7 +43,7 @@ final class PodCheckQueue implements AutoCloseable {
     private final Set<GroupKey> changedGroups = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param name of the thread
+     * @param name the name of the thread
      * @param dependsOnView the pods to check when the view of their group changes
      * @param check gets the pods to check, some of which may be gone
      */

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A container that runs as long as its pod: one of {@code spec.containers}, or a sidecar.
  *
- * @param containerId of the current container; empty before there is one
+ * @param containerId the id of the current container; empty before there is one
  * @param lastEnd how the previous container ended, if it was restarted
  * @param sidecar whether it is an init container that is always restarted
  */
@@ -36,7 +36,7 @@ public record ContainerInfo(
         /**
          * It has ended.
          *
-         * @param containerId of the ended container; empty if the kubelet does not report it
+         * @param containerId the id of the ended container; empty if the kubelet does not report it
          * @param reason as in {@code Completed}, {@code Error}, {@code OOMKilled}, {@code ContainerStatusUnknown}
          */
         record Terminated(String containerId, String reason, int exitCode) implements ContainerState {}

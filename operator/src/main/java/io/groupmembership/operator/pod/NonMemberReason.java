@@ -22,7 +22,7 @@ public record NonMemberReason(String reason, String message) {
     }
 
     /**
-     * @param cluster of the group
+     * @param cluster the cluster of the group
      * @param wasSilent whether its present run was removed because it did not answer
      * @param refusal why the nodes refuse any further member of the group, if they do
      */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Explains why a pod waits, for {@code kubectl describe pod}. The kubelet's own event has only the status code of the
  * failed probe, not its body.
  *
- * @param reason of the event, in CamelCase
+ * @param reason the reason of the event, in CamelCase
  */
 public record WaitingPodMessage(String reason, String message) {
     /** The usual time that a sidecar needs to start and join; before that, there is nothing to report. */

@@ -33,7 +33,7 @@ public final class Supervisor {
     /**
      * Call {@link ChildProcesses#prepare} first.
      *
-     * @param arguments of the agent
+     * @param arguments the arguments of the agent
      * @param recordBytes the room for the agent's promises
      */
     public static Supervisor start(List<String> arguments, int recordBytes) throws IOException {

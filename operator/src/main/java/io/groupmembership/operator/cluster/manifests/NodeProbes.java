@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * have no such port, so an image whose tag does not show its version is probed at the clients' port, unless the spec
  * names a port.
  *
- * @param clientScheme of the clients' port
+ * @param clientScheme the URL scheme of the clients' port
  */
 record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
     private static final String SETTING = "GM_HEALTH_PORT";

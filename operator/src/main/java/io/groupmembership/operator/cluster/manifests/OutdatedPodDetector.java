@@ -23,7 +23,7 @@ public final class OutdatedPodDetector {
     private final Function<String, Optional<ControllerRevision>> revisions;
     private final Map<String, Optional<JsonNode>> templates = new HashMap<>();
 
-    /** @param revisions of the StatefulSet, by name */
+    /** @param revisions the revisions of the StatefulSet, by name */
     public OutdatedPodDetector(
             Optional<StatefulSet> statefulSet, Function<String, Optional<ControllerRevision>> revisions) {
         // if its controller has not processed the last change yet, there is no revision for it

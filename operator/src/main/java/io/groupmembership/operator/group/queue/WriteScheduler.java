@@ -57,7 +57,7 @@ public final class WriteScheduler implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param name of the thread
+     * @param name the name of the thread
      * @param beforeEachRound is called at least once a second, without the lock; returns whether writes may start
      */
     public WriteScheduler(String name, BooleanSupplier beforeEachRound) {

@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * Why a Service has no endpoint that can get traffic.
  *
- * @param reason of the condition, in CamelCase
+ * @param reason the reason of the condition, in CamelCase
  */
 public record NoEndpointReason(String reason, String message) {
     /** Whether traffic reaches one of these endpoints. A headless Service needs no ports. */

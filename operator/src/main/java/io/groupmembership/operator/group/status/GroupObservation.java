@@ -26,8 +26,8 @@ import java.util.Optional;
  * @param reachability whether the nodes can be read now
  * @param object the object of that name, if there is one
  * @param policy the policy at the nodes, and whether it is what the object requests
- * @param binding of the Service that follows the members; empty if the object names none
- * @param leaderBinding of the Service that follows the leader; empty if the object names none
+ * @param binding the condition of the Service that follows the members; empty if the object names none
+ * @param leaderBinding the condition of the Service that follows the leader; empty if the object names none
  * @param shards empty if the object has none, or the nodes were not asked yet
  * @param networkBlock the NetworkPolicy that keeps a pod out, if there is one
  * @param alsoIn other clusters with members in a group of the same name

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param identity how the sidecar verifies the nodes, and identifies itself to them
  * @param pullSecrets for the image, in the namespace of the pod
  * @param podResources the new amounts in the pod's own {@code spec.resources}, by their paths below that
- * @param user of the sidecar; empty if Kubernetes chooses it
+ * @param user the user id of the sidecar; empty if Kubernetes chooses it
  * @param setsSeccomp false on OpenShift, where some constraints refuse every profile, and the others add one
  * @param startupProbe whether the application starts only once the sidecar answers
  * @param nodesAlias the address of the nodes, for a pod without the cluster's DNS

@@ -16,7 +16,7 @@ public interface AdmissionLookup {
     /** What is known at the moment. */
     sealed interface Result {
         /**
-         * @param clusters of all namespaces
+         * @param clusters the clusters of all namespaces
          * @param groups finds a group in the namespace
          * @param addresses reads the address of a cluster's Service
          */

@@ -57,7 +57,7 @@ public final class AgedClusterFixture {
     private static final int REWRITTEN_ONE_IN = 4;
     private static final int CLIENTS = 4;
 
-    /** @param share of the bytes in the store */
+    /** @param share the fraction of the bytes in the store */
     private record Size(int bytes, double share) {}
 
     /** The fields determine the content, so that this process need not keep it. */
@@ -180,7 +180,7 @@ public final class AgedClusterFixture {
     /**
      * Writes values of 200 bytes to 512 KiB, and a quarter of them again. A write may be {@link #refused}.
      *
-     * @param share of the store's limit; with 1, not a byte is left
+     * @param share the fraction of the store's limit; with 1, not a byte is left
      */
     public AgedClusterFixture fill(double share) throws InterruptedException {
         inParallel(plan((long) (Limits.STORE_BYTES * share)), this::put);

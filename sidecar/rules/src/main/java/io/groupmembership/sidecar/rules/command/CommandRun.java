@@ -67,7 +67,7 @@ public final class CommandRun extends AgentContextSupport {
      * What the launcher has reported so far.
      *
      * @param interrupted whether it began to stop the command, or was killed, before the first process had exited
-     * @param exitCode of the first process, or 128 + n if signal n has ended it
+     * @param exitCode the exit code of the first process, or 128 + n if signal n has ended it
      */
     public record Status(boolean interrupted, OptionalInt exitCode, Optional<End> end) {
         public static final Status RUNNING = new Status(false, OptionalInt.empty(), Optional.empty());
