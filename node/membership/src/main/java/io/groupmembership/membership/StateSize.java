@@ -13,7 +13,7 @@ public record StateSize(long memoryBytes, long diskBytes) {
         return new StateSize(memoryBytes + other.memoryBytes, diskBytes + other.diskBytes);
     }
 
-    /** Returns by how much this size exceeds the other, or 0 where it does not. */
+    /** Returns by how much this size exceeds the other, or 0 if it does not. */
     public StateSize excessOver(StateSize other) {
         return new StateSize(Math.max(0, memoryBytes - other.memoryBytes), Math.max(0, diskBytes - other.diskBytes));
     }

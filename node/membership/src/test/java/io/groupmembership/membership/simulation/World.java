@@ -50,7 +50,7 @@ final class World {
 
     /**
      * @param places where processes are: messages between two of them may be cut off, each way for itself
-     * @param tracer is told what happens, for people; null where nobody listens
+     * @param tracer receives a readable line for each event; null if nobody listens
      */
     World(long seed, int places, @Nullable Consumer<String> tracer) {
         this.tracer = tracer;
