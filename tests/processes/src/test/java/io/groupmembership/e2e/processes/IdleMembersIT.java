@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,25 +37,24 @@ class IdleMembersIT {
         trial.awaitWorker(leader);
 
         trial.measure(() -> {
-            trial.awaitThat(
-                    "only the idle member has no connection",
-                    () -> !isConnected(idle) && isConnected(next) && isConnected(leader));
+            awaitIdle(idle);
+            trial.awaitThat("the others are connected", () -> usesApi(next, cluster) && usesApi(leader, cluster));
 
             long incarnation = idle.incarnation();
             idle.signal(Signal.STOP);
             trial.awaitThat("it is removed", () -> trial.wasRemoved(idle));
             idle.signal(Signal.CONT);
             idle.incarnationAfter(incarnation);
-            trial.awaitThat("it is idle again", () -> !isConnected(idle));
+            awaitIdle(idle);
 
             String monitor = monitorOf(trial, idle);
             cluster.kill(monitor);
             trial.awaitThat("it has another monitor", () -> !Set.of("", monitor).contains(monitorOf(trial, idle)));
-            trial.assertHolds("it stays without a connection", Duration.ofSeconds(3), () -> !isConnected(idle));
+            trial.assertHolds("it does not connect to the API", Duration.ofSeconds(3), () -> !usesApi(idle, cluster));
 
             trial.awaitThat("the lead moves", () -> trial.gm("lead", "idle").status() == 0);
             trial.awaitWorker(idle);
-            assertThat(isConnected(idle)).isTrue();
+            assertThat(usesApi(idle, cluster)).isTrue();
         });
     }
 
@@ -70,7 +71,24 @@ class IdleMembersIT {
                 .orElse("");
     }
 
-    private static boolean isConnected(AgentProcess agent) throws IOException {
+    /** Waits until the agent stays without any connection. A moment is not enough: it may be between two attempts. */
+    private static void awaitIdle(AgentProcess agent) {
+        await(agent.id() + " has no connection")
+                .pollInterval(Duration.ofMillis(250))
+                .during(Duration.ofSeconds(3))
+                .atMost(Duration.ofSeconds(100))
+                .until(() -> remotePorts(agent), Set::isEmpty);
+    }
+
+    /** Ignores the connection that a monitor opens when an ack is late, which happens on a busy machine. */
+    private static boolean usesApi(AgentProcess agent, ProcessCluster cluster) throws IOException {
+        return cluster.nodeIds().stream()
+                .map(node -> cluster.url(node).getPort())
+                .anyMatch(remotePorts(agent)::contains);
+    }
+
+    /** Returns the ports at the other end of the agent's TCP connections. */
+    private static Set<Integer> remotePorts(AgentProcess agent) throws IOException {
         Path process = Path.of("/proc", Long.toString(agent.pid()));
         Set<String> files = new HashSet<>();
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
@@ -88,6 +106,8 @@ class IdleMembersIT {
         }
         return sockets.stream()
                 .map(line -> line.strip().split(" +", -1))
-                .anyMatch(fields -> fields[3].equals(ESTABLISHED) && files.contains("socket:[" + fields[9] + "]"));
+                .filter(fields -> fields[3].equals(ESTABLISHED) && files.contains("socket:[" + fields[9] + "]"))
+                .map(fields -> Integer.parseInt(fields[2].split(":", -1)[1], 16))
+                .collect(Collectors.toSet());
     }
 }
