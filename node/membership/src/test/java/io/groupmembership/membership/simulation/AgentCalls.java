@@ -119,8 +119,8 @@ final class AgentCalls {
         });
     }
 
-    private void run(LifecycleAction errand) {
-        switch (errand) {
+    private void run(LifecycleAction action) {
+        switch (action) {
             case LifecycleAction.ChooseAddress choose ->
                 agent.deliverLocalInput(
                         0, _ -> choose.joinStage().onAddressChosen(new AnnouncedAddresses("", "", "", false)));
@@ -140,7 +140,7 @@ final class AgentCalls {
      *
      * @param taker returns whether to try another node
      */
-    private Runnable call(Command command, long limitNanos, Predicate<Reply> taker) {
+    private Runnable call(Command command, long timeoutNanos, Predicate<Reply> taker) {
         Node at = node;
         boolean connects = at.alive
                 && agent.host.sendsRequests()
@@ -154,7 +154,7 @@ final class AgentCalls {
         };
         Runnable fail = () -> finish.accept(new Reply(0, Optional.empty(), connects));
         long connectNanos = agent.host.http == Host.Http.REFUSED ? World.MILLI : CONNECT_NANOS;
-        world.timer(agent, world.now() + (connects ? limitNanos : Math.min(limitNanos, connectNanos)), fail);
+        world.timer(agent, world.now() + (connects ? timeoutNanos : Math.min(timeoutNanos, connectNanos)), fail);
         if (connects) {
             deliver(at, command, reply -> world.message(at.place, agent.place, agent, () -> finish.accept(reply)));
         }
@@ -327,14 +327,14 @@ final class AgentCalls {
         return joining.onRefused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
     }
 
-    private void sendLeave(LifecycleAction.Leave errand) {
-        MemberSnapshot self = errand.request().self();
+    private void sendLeave(LifecycleAction.Leave action) {
+        MemberSnapshot self = action.request().self();
         OptionalLong incarnation = OptionalLong.of(self.incarnation());
-        world.trace(() -> agent.name() + " says " + errand.request().kind());
-        if (errand.request().kind() == LeaveStage.Kind.LEAVE) {
+        world.trace(() -> agent.name() + " says " + action.request().kind());
+        if (action.request().kind() == LeaveStage.Kind.LEAVE) {
             simulation.stopCommands.onLeave(self.incarnation());
         }
-        Command command = switch (errand.request().kind()) {
+        Command command = switch (action.request().kind()) {
             case WITHDRAW -> new Command.Withdraw(agent.group, agent.memberId, self.instance());
             case LEAVE -> new Command.Leave(agent.group, agent.memberId, incarnation);
             case REVOKE, REVOKE_RUNNING -> new Command.Revoke(agent.group, agent.memberId, incarnation);
@@ -342,8 +342,8 @@ final class AgentCalls {
         };
         Runnable _ = call(
                 command,
-                errand.timeout().toNanos(),
-                reply -> errand.leaveStage()
+                action.timeout().toNanos(),
+                reply -> action.leaveStage()
                         .onResponse(
                                 reply.result
                                                 .filter(Result.Revoked.class::isInstance)
@@ -402,8 +402,8 @@ final class AgentCalls {
 
     // ---- the stream
 
-    private void follow(LifecycleAction.Watch errand) {
-        ViewStream opened = new ViewStream(simulation, agent, node, errand);
+    private void follow(LifecycleAction.Watch action) {
+        ViewStream opened = new ViewStream(simulation, agent, node, action);
         stream = opened;
         openedStreams++;
         opened.open();
@@ -411,7 +411,7 @@ final class AgentCalls {
         int before = hastyIdleMoves;
         hastyIdleMoves = 0;
         agent.state.lifecycle().slot().setAbortAction(() -> {
-            boolean isHasty = errand.watch().isIdle()
+            boolean isHasty = action.watch().isIdle()
                     && agent.state.snapshot().state() == MemberState.FENCED
                     && world.now() - openedNanos < 5 * World.SECOND;
             hastyIdleMoves = isHasty && hastyIdleMoves == 0 ? before + 1 : 0;
@@ -430,9 +430,9 @@ final class AgentCalls {
                 ? event
                 : new GroupEvent(event.full(), event.view(), null, event.listedIncarnation(), null, null, false);
         agent.update(_ -> {
-            from.following.onProgress();
+            from.watch.onProgress();
 
-            boolean goesOn = from.following.onEvent(seen);
+            boolean goesOn = from.watch.onEvent(seen);
             if (seen.entry() != null && (goesOn || seen.leftReason() != null)) {
                 agent.wasToldDrained = seen.entry().drained() && (goesOn || agent.wasToldDrained);
             }
@@ -458,7 +458,7 @@ final class AgentCalls {
         }
         ended.close();
         stream = null;
-        tryAnotherIf(ended.following.onStreamEnded(0, Optional.empty()), ended.node);
+        tryAnotherIf(ended.watch.onStreamEnded(0, Optional.empty()), ended.node);
     }
 
     /** A repeated join ends the stream too, but not for lack of patience. */

@@ -145,8 +145,8 @@ final class RaftLeaderRole implements LeaderProposer.Log {
     /** A proposal that gets no answer fails after a time limit. */
     private BooleanSupplier all(List<? extends Command> commands, BiConsumer<Command, Runnable> proposal) {
         AtomicInteger open = new AtomicInteger(commands.size());
-        long limitNanos = simulation.world.now() + Raft.REQUEST_NANOS;
+        long deadlineNanos = simulation.world.now() + Raft.REQUEST_NANOS;
         commands.forEach(command -> proposal.accept(command, open::decrementAndGet));
-        return () -> open.get() <= 0 || simulation.world.now() > limitNanos;
+        return () -> open.get() <= 0 || simulation.world.now() > deadlineNanos;
     }
 }

@@ -21,7 +21,7 @@ final class ViewStream {
     private static final long SILENCE_NANOS = 45 * World.SECOND;
 
     final Node node;
-    final WatchStage following;
+    final WatchStage watch;
     final long incarnation;
 
     private final Simulation simulation;
@@ -38,18 +38,18 @@ final class ViewStream {
     private boolean silent;
     private boolean closed;
 
-    ViewStream(Simulation simulation, Agent agent, Node node, LifecycleAction.Watch errand) {
+    ViewStream(Simulation simulation, Agent agent, Node node, LifecycleAction.Watch action) {
         this.simulation = simulation;
         this.world = simulation.world;
         this.openedNanos = world.now();
         this.agent = agent;
         this.node = node;
-        this.incarnation = errand.incarnation();
-        this.instance = errand.instance();
+        this.incarnation = action.incarnation();
+        this.instance = action.instance();
         this.isOwn = instance.isPresent() && !node.sendsWholeViews();
         this.mayHaveOlderMonitor = simulation.nodes().stream().anyMatch(Node::sendsWholeViews);
-        this.following = errand.watch();
-        this.position = errand.after().orElse(-1);
+        this.watch = action.watch();
+        this.position = action.after().orElse(-1);
     }
 
     void open() {
@@ -58,8 +58,8 @@ final class ViewStream {
             world.timer(agent, world.now() + nanos, () -> agent.calls.onStreamBroken(this));
             return;
         }
-        long limitNanos = node.alive ? 2 * BARRIER_NANOS : World.MILLI;
-        world.timer(agent, world.now() + limitNanos, () -> {
+        long timeoutNanos = node.alive ? 2 * BARRIER_NANOS : World.MILLI;
+        world.timer(agent, world.now() + timeoutNanos, () -> {
             if (!silent && !node.streams.contains(this)) {
                 agent.calls.onStreamBroken(this);
             }
@@ -138,7 +138,7 @@ final class ViewStream {
             world.timer(node, world.now() + KEEP_ALIVE_NANOS, () -> {
                 if (!closed && !silent) {
                     if (world.reaches(node.place, agent.place)) {
-                        agent.deliverLocalInput(0, _ -> following.onProgress());
+                        agent.deliverLocalInput(0, _ -> watch.onProgress());
                     }
                     keepAliveLater();
                 }
@@ -246,8 +246,8 @@ final class ViewStream {
     void silence() {
         if (!silent) {
             silent = true;
-            long limitNanos = isOwn ? OwnState.SILENCE_LIMIT_NANOS : SILENCE_NANOS;
-            world.timer(agent, world.now() + limitNanos, () -> agent.calls.onStreamBroken(this));
+            long timeoutNanos = isOwn ? OwnState.SILENCE_LIMIT_NANOS : SILENCE_NANOS;
+            world.timer(agent, world.now() + timeoutNanos, () -> agent.calls.onStreamBroken(this));
         }
     }
 
