@@ -8,7 +8,7 @@ public record BatchJoinResponse(List<Result> results) {
     /**
      * @param status the HTTP status that a single join would return
      * @param member the answer if the join was accepted, otherwise null
-     * @param problem the refusal if it was not, otherwise null
+     * @param problem the refusal if the join was rejected, otherwise null
      */
     public record Result(
             int status,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param monitor the node that monitors the member; empty if no node is live
  * @param hasAgent whether it has an agent, and so is always fenced before it is removed
  * @param fenced the old name of {@code hasAgent}. It does not say that the member is fenced now
- * @param drained whether it gets no more work, because an operator has drained it; null in most members, like
+ * @param drained whether it was drained, and so gets no more work; null in most members, like
  *     {@code ready} and {@code leadOrder}
  * @param ready false: its application is not ready for work. Only a standby can lead then
  * @param leadOrder the member with the smallest value leads; the incarnation if absent; 0: it can't lead

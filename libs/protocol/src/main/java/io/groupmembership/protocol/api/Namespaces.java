@@ -13,7 +13,7 @@ public record Namespaces(List<Usage> namespaces, @Nullable String next) {
     /**
      * Both maps have the names in {@link io.groupmembership.protocol.NamespaceLimit}.
      *
-     * @param limits those that apply: its own, or else the defaults
+     * @param limits the limits that apply: the namespace's own, or else the defaults
      */
     public record Usage(String namespace, Map<String, Long> used, Map<String, Long> limits) {}
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The Raft group as one node sees it. Indexes are log indexes, -1 if there is none.
  *
  * @param clusterId empty if the node's volume does not belong to a cluster yet; then the role is {@code unformed}
- * @param lastLogTerm of the newest entry of the log, committed or not; of two survivors, the one with the larger term,
+ * @param lastLogTerm the term of the last log entry, committed or not; of two survivors, the one with the larger term,
  *     then the larger index, has everything that the other has
  * @param silentPeers from the leader: the peerIds that it has not heard from for a second or more, or all of them if it
  *     has led for less than two; from a node that knows no leader: those that did not answer its request for votes
