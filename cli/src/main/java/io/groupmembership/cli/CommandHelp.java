@@ -104,7 +104,7 @@ final class CommandHelp {
     }
 
     private static String render(Help help, String program) {
-        String head = help.synopsisHeading() + help.synopsis(help.synopsisHeadingLength()) + help.description();
+        String head = help.synopsisHeading() + synopsis(help) + help.description();
         if (help.commandSpec().parent() == null) {
             return head + commandsByTask(help) + help.footerHeading() + help.footer();
         }
@@ -120,6 +120,15 @@ final class CommandHelp {
                 + help.footer()
                 + section("Common options", help.optionListExcludingGroups(byShared.get(true)))
                 + help.optionListGroupSections();
+    }
+
+    /** Spells out the required options, which picocli's short synopsis would hide among the others. */
+    private static String synopsis(Help help) {
+        String required = help.commandSpec().options().stream()
+                .filter(option -> option.required() && option.group() == null)
+                .map(option -> option.longestName() + "=" + option.paramLabel() + " ")
+                .collect(Collectors.joining());
+        return help.synopsis(help.synopsisHeadingLength()).replace("[OPTIONS]", required + "[OPTIONS]");
     }
 
     private static String commandsByTask(Help help) {

@@ -2,7 +2,6 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.client.http.Answer;
@@ -65,9 +64,9 @@ public final class FencingTokenOptions {
     }
 
     /** Sends a write for {@link #path}; throws a failure if it is refused. */
-    Answer send(Invocation invocation, KeyOptions options, Request write) {
-        Answer answer = options.answer(invocation, write);
-        String where = " in namespace " + options.namespace();
+    Answer send(KeyCommand command, Request write) {
+        Answer answer = command.answer(write);
+        String where = " in namespace " + command.namespace();
         leader().ifPresent(leader ->
                 check(answer, "leader", "token " + leader.token + " does not lead the group " + leader.group + where));
         owner().ifPresent(owner -> check(

@@ -34,8 +34,8 @@ public final class KvCasCommand extends KvWriteCommand {
 
     @Override
     public Integer call() throws IOException {
-        Request put = KeyOptions.put(token.path(options.namespace(), key), KeyOptions.value(invocation, value));
-        options.showWritten(invocation, key, token.send(invocation, options, idempotency.apply(guarded(put))));
+        Request put = put(token.path(namespace(), key), readValue(value));
+        showWritten(key, token.send(this, idempotency.apply(guarded(put))));
         return ExitCode.OK;
     }
 
@@ -46,6 +46,6 @@ public final class KvCasCommand extends KvWriteCommand {
         if (!version.matches("\\d{1,18}")) {
             throw new CliFailure(ExitCode.USAGE, "--version '" + version + "' must be a number or " + ABSENT);
         }
-        return put.header("If-Match", KeyOptions.tag(Long.parseLong(version)));
+        return put.header("If-Match", tag(Long.parseLong(version)));
     }
 }

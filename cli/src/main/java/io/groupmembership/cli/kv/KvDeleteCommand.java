@@ -22,13 +22,9 @@ public final class KvDeleteCommand extends KvWriteCommand {
 
     @Override
     public Integer call() {
-        Request delete = idempotency.apply(Request.write("DELETE", token.path(options.namespace(), key), null));
-        token.send(
-                invocation,
-                options,
-                version.map(n -> delete.header("If-Match", KeyOptions.tag(n))).orElse(delete));
-        invocation.print(
-                options.isJson() ? Json.pretty(new Deleted(options.namespace(), key, true)) : key + ": deleted");
+        Request delete = idempotency.apply(Request.write("DELETE", token.path(namespace(), key), null));
+        token.send(this, version.map(n -> delete.header("If-Match", tag(n))).orElse(delete));
+        invocation.print(output.isJson() ? Json.pretty(new Deleted(namespace(), key, true)) : key + ": deleted");
         return ExitCode.OK;
     }
 }

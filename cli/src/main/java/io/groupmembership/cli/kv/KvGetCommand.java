@@ -12,20 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Gets a value. Standard output gets its bytes and nothing else, unless it is a terminal. */
 @Command(name = "get", description = "Print a value, byte for byte.")
-public final class KvGetCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final KeyOptions options = new KeyOptions();
-
+public final class KvGetCommand extends KeyCommand {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
@@ -36,17 +29,17 @@ public final class KvGetCommand implements Callable<Integer> {
     private boolean stale;
 
     public KvGetCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
     public Integer call() {
-        Request get = Request.get(options.path(key));
-        Answer answer = options.send(invocation, stale ? get.query("consistency", "stale") : get);
-        if (options.isJson()) {
+        Request get = Request.get(path(key));
+        Answer answer = send(stale ? get.query("consistency", "stale") : get);
+        if (output.isJson()) {
             invocation.print(Json.pretty(described(answer)));
         } else if (versionOnly) {
-            invocation.out().println(KeyOptions.version(answer));
+            invocation.out().println(version(answer));
         } else {
             invocation.out().write(answer.body(), 0, answer.body().length);
             if (isOnTerminal() && !endsWithNewline(answer.body())) {
@@ -71,9 +64,9 @@ public final class KvGetCommand implements Callable<Integer> {
     /** Returns the fields for JSON output. A value that is not UTF-8 is encoded in Base64. */
     private Map<String, Object> described(Answer answer) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("namespace", options.namespace());
+        fields.put("namespace", namespace());
         fields.put("key", key);
-        fields.put("version", KeyOptions.version(answer));
+        fields.put("version", version(answer));
         try {
             fields.put(
                     "value",

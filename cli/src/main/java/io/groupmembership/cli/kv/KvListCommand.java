@@ -10,20 +10,13 @@ import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Keys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists keys, with their values if asked. */
 @Command(name = "list", description = "List keys.")
-public final class KvListCommand implements Callable<Integer> {
-    private final Invocation invocation;
-
-    @Mixin
-    private final KeyOptions options = new KeyOptions();
-
+public final class KvListCommand extends KeyCommand {
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
@@ -34,19 +27,19 @@ public final class KvListCommand implements Callable<Integer> {
     private boolean values;
 
     public KvListCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
     public Integer call() {
-        Request first = values ? options.list(prefix).query("values", "true") : options.list(prefix);
+        Request first = values ? list(prefix).query("values", "true") : list(prefix);
         Keys answer = fetchPage(first);
         List<Keys.Key> keys = new ArrayList<>(answer.keys());
         while (answer.more() && !answer.keys().isEmpty()) {
             answer = fetchPage(first.query("after", keys.getLast().key()));
             keys.addAll(answer.keys());
         }
-        if (options.isJson()) {
+        if (output.isJson()) {
             invocation.print(Json.pretty(new Keys(answer.namespace(), keys, false)));
         } else if (values) {
             Table table = new Table("KEY", "VERSION", "VALUE");
@@ -61,7 +54,7 @@ public final class KvListCommand implements Callable<Integer> {
     }
 
     private Keys fetchPage(Request request) {
-        Answer answer = options.send(invocation, request);
+        Answer answer = send(request);
         Keys page = Json.read(answer.body(), Keys.class);
         if (values && page.keys().stream().anyMatch(key -> key.content().isEmpty())) {
             throw ApiErrors.olderNode(answer.server(), "--values", "");

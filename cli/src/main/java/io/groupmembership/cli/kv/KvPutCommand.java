@@ -19,8 +19,8 @@ public final class KvPutCommand extends KvWriteCommand {
 
     @Override
     public Integer call() throws IOException {
-        Request put = KeyOptions.put(token.path(options.namespace(), key), KeyOptions.value(invocation, value));
-        options.showWritten(invocation, key, token.send(invocation, options, idempotency.apply(put)));
+        Request put = put(token.path(namespace(), key), readValue(value));
+        showWritten(key, token.send(this, idempotency.apply(put)));
         return ExitCode.OK;
     }
 }

@@ -23,10 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,16 +33,11 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = "Print a key, and then a line for each change of it.",
         footer = {"", "-o json prints each event on one line, with the whole value."})
-public final class KvWatchCommand implements Callable<Integer> {
+public final class KvWatchCommand extends KeyCommand {
     /** How long all nodes may be down. It is long enough for a cluster to restart, so that the watch continues. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
-
-    private final Invocation invocation;
-
-    @Mixin
-    private final KeyOptions options = new KeyOptions();
 
     @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key.")
     private String key = "";
@@ -75,7 +68,7 @@ public final class KvWatchCommand implements Callable<Integer> {
             @Nullable String valueBase64) {}
 
     public KvWatchCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 
     @Override
@@ -86,10 +79,10 @@ public final class KvWatchCommand implements Callable<Integer> {
         if (events < 1) {
             throw new CliFailure(ExitCode.USAGE, "--events must be 1 or more");
         }
-        Request request = prefix ? options.list(key) : Request.get(options.path(key));
-        ServerOptions.Target target = options.target(invocation);
-        if (invocation.out() instanceof StandardOutput output) {
-            output.exitWhenPipeCloses();
+        Request request = prefix ? list(key) : Request.get(path(key));
+        ServerOptions.Target target = servers.target(invocation);
+        if (invocation.out() instanceof StandardOutput standardOutput) {
+            standardOutput.exitWhenPipeCloses();
         }
         new EventStreamFollower(target.connector(), target.servers(), OUTAGE_TIMEOUT, "", invocation.err()::println)
                 .follow(request.query("watch", "true"), KvWatchCommand::olderNode, this::onEvent);
@@ -150,7 +143,7 @@ public final class KvWatchCommand implements Callable<Integer> {
     private void show(Line line, String text) {
         if (lines++ < events) {
             invocation.print(
-                    options.isJson()
+                    output.isJson()
                             ? new String(Json.write(line), StandardCharsets.UTF_8)
                             : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "   " + text);
         }

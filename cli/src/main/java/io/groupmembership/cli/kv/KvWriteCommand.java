@@ -2,17 +2,11 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.IdempotencyOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** A command that changes one key. */
-abstract class KvWriteCommand implements Callable<Integer> {
-    final Invocation invocation;
-
-    @Mixin
-    final KeyOptions options = new KeyOptions();
-
+abstract class KvWriteCommand extends KeyCommand {
     @Mixin
     final IdempotencyOption idempotency = new IdempotencyOption();
 
@@ -23,6 +17,6 @@ abstract class KvWriteCommand implements Callable<Integer> {
     String key = "";
 
     KvWriteCommand(Invocation invocation) {
-        this.invocation = invocation;
+        super(invocation);
     }
 }

@@ -6,9 +6,8 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
-import io.groupmembership.cli.server.ServerOptions;
+import io.groupmembership.cli.server.ApiCommand;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.Limits;
@@ -17,21 +16,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Mixin;
 
-/** What the key-value commands share: which servers to ask, where the key is, how a version is shown. */
-public final class KeyOptions {
-    static final String STDIN = "-";
-
-    @Mixin
-    private final ServerOptions servers = new ServerOptions();
+/** A command that reads or writes the keys of one namespace. */
+abstract class KeyCommand extends ApiCommand {
+    private static final String STDIN = "-";
 
     @Mixin
     private final NamespaceOption namespace = new NamespaceOption();
 
-    @Mixin
-    private final OutputOption output = new OutputOption();
-
-    boolean isJson() {
-        return output.isJson();
+    KeyCommand(Invocation invocation) {
+        super(invocation);
     }
 
     String namespace() {
@@ -48,16 +41,12 @@ public final class KeyOptions {
         return prefix.isEmpty() ? all : all.query("prefix", prefix);
     }
 
-    ServerOptions.Target target(Invocation invocation) {
-        return servers.target(invocation);
-    }
-
-    Answer send(Invocation invocation, Request request) {
-        return ApiErrors.requireSuccess(answer(invocation, request));
+    Answer send(Request request) {
+        return ApiErrors.requireSuccess(answer(request));
     }
 
     /** The response, even if it is a refusal. */
-    Answer answer(Invocation invocation, Request request) {
+    Answer answer(Request request) {
         return servers.client(invocation).send(request);
     }
 
@@ -67,7 +56,7 @@ public final class KeyOptions {
     }
 
     /** The argument as UTF-8, or standard input if the argument is a dash. */
-    static byte[] value(Invocation invocation, String argument) throws IOException {
+    byte[] readValue(String argument) throws IOException {
         byte[] value = argument.equals(STDIN)
                 ? invocation.in().readNBytes(Limits.VALUE_BYTES + 1)
                 : argument.getBytes(StandardCharsets.UTF_8);
@@ -78,11 +67,11 @@ public final class KeyOptions {
     }
 
     /** Prints the new version after a write. */
-    void showWritten(Invocation invocation, String key, Answer answer) {
+    void showWritten(String key, Answer answer) {
         KeyVersion written = answer.body().length == 0
                 ? new KeyVersion(namespace(), key, version(answer))
                 : Json.read(answer.body(), KeyVersion.class);
-        invocation.print(isJson() ? Json.pretty(written) : key + ": version " + written.version());
+        invocation.print(output.isJson() ? Json.pretty(written) : key + ": version " + written.version());
     }
 
     /** The version in the response's ETag: a number in quotes. */
