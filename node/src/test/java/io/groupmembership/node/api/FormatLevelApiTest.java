@@ -8,6 +8,7 @@ import static org.hamcrest.Matchers.nullValue;
 
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.protocol.PodRun;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
@@ -15,6 +16,7 @@ import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,30 @@ class FormatLevelApiTest {
 
         nodes().body("formatLevel", equalTo(latest));
         completeUpgrade().statusCode(200).body("previousFormatLevel", equalTo(latest));
+    }
+
+    @Test
+    void theDeletionOfAPodDoesNotRaiseTheLevel() {
+        String uid = UUID.randomUUID().toString();
+        given().contentType("application/json")
+                .body(Map.of("memberId", "a", "address", "10.0.0.1:7000", "metadata", Map.of(PodRun.POD_UID, uid)))
+                .post(MEMBERS)
+                .then()
+                .statusCode(201);
+
+        markAsTerminating(uid).statusCode(409).body("type", endsWith(":older-node"));
+        nodes().body("formatLevel", equalTo(1));
+
+        drain("a").statusCode(200);
+        markAsTerminating(uid).statusCode(200);
+        nodes().body("formatLevel", equalTo(2));
+    }
+
+    private static ValidatableResponse markAsTerminating(String uid) {
+        return given().contentType("application/json")
+                .body(Map.of("drained", true, "metadata", Map.of(PodRun.POD_UID, uid, PodRun.TERMINATING, "true")))
+                .post(MEMBERS + "/a")
+                .then();
     }
 
     private static ValidatableResponse completeUpgrade() {

@@ -15,6 +15,7 @@ import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.IncarnationParameters;
 import io.groupmembership.node.plans.FailoverRunner;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -66,7 +67,14 @@ class AmendHandler {
                     incarnation,
                     metadata -> AmendValidation.markedAsFailed(request, failedToken, metadata));
         }
-        List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
+        Map<String, String> metadata = writes.metadata(group, memberId);
+        List<Amendment> amendments = AmendValidation.amendments(request, metadata);
+        // the operator marks every pod that is deleted, so raising the level here would soon prevent any rollback
+        boolean marksPod = request.metadata() != null && metadata.containsKey(PodRun.POD_UID);
+        if (marksPod && !writes.level().includes(FormatLevel.LEVEL_2)) {
+            throw Problems.conflict(
+                    "older-node", "marking a pod as terminating needs format level 2: run gm nodes complete-upgrade");
+        }
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
         // the digest omits the token: if a node is too old for it, the agent retries without it, under the same key
         Optional<CommandRequest.IdempotencyKey> key = StateWriter.key(
