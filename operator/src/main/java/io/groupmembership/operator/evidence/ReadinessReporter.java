@@ -58,6 +58,9 @@ public final class ReadinessReporter implements AutoCloseable {
      */
     private final Set<UUID> terminating = new HashSet<>();
 
+    /** For each terminating pod, the incarnation that the nodes refused to mark. The same thread uses this. */
+    private final Map<UUID, Long> refused = new HashMap<>();
+
     /**
      * @param nodes base URLs of the cluster's nodes, asked before each request
      * @param http the client for the nodes; this class does not close it
@@ -90,6 +93,7 @@ public final class ReadinessReporter implements AutoCloseable {
                 if (pod.isEmpty()) {
                     drains.remove(uid);
                     terminating.remove(uid);
+                    refused.remove(uid);
                     continue;
                 }
                 GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
@@ -120,7 +124,9 @@ public final class ReadinessReporter implements AutoCloseable {
      */
     private boolean needsReportOfEnd(GroupKey group, MirroredMember member, PodInfo pod) {
         boolean isSettled = member.isDrained() || (mirror.leads(group, member) && mayKeepLead(member, pod));
-        return !(pod.joinMethod() instanceof JoinMethod.Operator) && !(isSettled && terminating.contains(pod.uid()));
+        return !(pod.joinMethod() instanceof JoinMethod.Operator)
+                && !(isSettled && terminating.contains(pod.uid()))
+                && refused.getOrDefault(pod.uid(), 0L) != member.incarnation();
     }
 
     /**
@@ -158,6 +164,8 @@ public final class ReadinessReporter implements AutoCloseable {
         // older nodes refuse the mark, so only a drain keeps shards away
         if (status == 400 && (!keepsLead || mirror.hasShards(group))) {
             updateMember(group, member, Map.of("drained", true));
+        } else if (status == 409) {
+            refused.put(pod.uid(), member.incarnation());
         }
     }
 
@@ -203,7 +211,7 @@ public final class ReadinessReporter implements AutoCloseable {
         byte[] body = JSON.writeValueAsBytes(fields);
         int status = node.send(new Request("POST", path, Map.of(), body), answer -> {
             boolean over = answer.status() == 404
-                    || (answer.status() == 400 && fields.containsKey("metadata"))
+                    || ((answer.status() == 400 || answer.status() == 409) && fields.containsKey("metadata"))
                     || (answer.status() == 409 && !answer.code().equals("older-node"));
             if (answer.status() != 200 && !over) {
                 throw new IOException(answer.described());

@@ -355,6 +355,21 @@ final class GroupMirrorTest {
     }
 
     @Test
+    void aMarkThatTheFormatLevelForbidsIsNeitherRepeatedNorReplacedByADrain() {
+        node.stayAtLevelOne();
+        joins("a");
+        joins("b");
+        awaitEndpoints("all", "a", "b");
+        terminates("b");
+        awaitAmendment("b refused");
+
+        joins("c");
+
+        await().during(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(node.amendments()).containsExactly("b refused"));
+    }
+
+    @Test
     void aTerminatingPodIsDrainedIfItJoinsAgain() {
         node.setShards(4);
         joins("a");

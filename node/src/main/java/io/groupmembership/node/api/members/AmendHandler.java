@@ -6,6 +6,7 @@ import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.HeartbeatKeyRights;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.StateReader;
@@ -67,14 +68,7 @@ class AmendHandler {
                     incarnation,
                     metadata -> AmendValidation.markedAsFailed(request, failedToken, metadata));
         }
-        Map<String, String> metadata = writes.metadata(group, memberId);
-        List<Amendment> amendments = AmendValidation.amendments(request, metadata);
-        // the operator marks every pod that is deleted, so raising the level here would soon prevent any rollback
-        boolean marksPod = request.metadata() != null && metadata.containsKey(PodRun.POD_UID);
-        if (marksPod && !writes.level().includes(FormatLevel.LEVEL_2)) {
-            throw Problems.conflict(
-                    "older-node", "marking a pod as terminating needs format level 2: run gm nodes complete-upgrade");
-        }
+        List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
         // the digest omits the token: if a node is too old for it, the agent retries without it, under the same key
         Optional<CommandRequest.IdempotencyKey> key = StateWriter.key(
@@ -92,6 +86,8 @@ class AmendHandler {
                             : handovers.giveUp(amend, token, key));
         } else if (key.isEmpty() && isFromOldAgent(http, amend)) {
             result = oldAgents.giveUp(amend);
+        } else if (request.metadata() != null && request.metadata().containsKey(PodRun.TERMINATING)) {
+            result = markAsTerminating(key, amend);
         } else {
             result = propose(key, amend);
         }
@@ -111,6 +107,17 @@ class AmendHandler {
                     mark.apply(member.map(one -> one.spec().metadata()).orElse(Map.of()));
             Command.Amend amend = new Command.Amend(group, memberId, incarnation, List.of(marked));
             return propose(Optional.empty(), amend).thenApply(done -> response(amend, done));
+        });
+    }
+
+    /** The operator marks every pod that is deleted, so leaving level 1 for a mark would soon prevent any rollback. */
+    private CompletableFuture<Result> markAsTerminating(
+            Optional<CommandRequest.IdempotencyKey> key, Command.Amend amend) {
+        return reads.readLatest(MembershipState::level).thenCompose(level -> {
+            if (level == FormatLevel.LEVEL_1) {
+                throw Problems.conflict("older-node", "a cluster at format level 1 does not mark terminating pods");
+            }
+            return propose(key, amend);
         });
     }
 

@@ -33,6 +33,7 @@ public final class WatchServer implements AutoCloseable {
     private volatile String view = "{\"members\":[]}";
     private volatile OptionalInt shards = OptionalInt.empty();
     private final AtomicInteger shardReads = new AtomicInteger();
+    private volatile boolean isAtLevelOne;
     private final List<String> amendments = new CopyOnWriteArrayList<>();
 
     public WatchServer() throws IOException {
@@ -150,10 +151,24 @@ public final class WatchServer implements AutoCloseable {
         return amendments;
     }
 
+    /** Refuses to mark terminating pods from now on, as a node at format level 1 does. */
+    public void stayAtLevelOne() {
+        isAtLevelOne = true;
+    }
+
     private void amend(HttpExchange exchange) throws IOException {
         try (exchange) {
             String id = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            if (body.contains("metadata") && isAtLevelOne) {
+                amendments.add(id + " refused");
+                byte[] problem =
+                        "{\"type\":\"urn:groupmembership:problem:older-node\"}".getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
+                exchange.sendResponseHeaders(409, problem.length);
+                exchange.getResponseBody().write(problem);
+                return;
+            }
             if (body.contains("metadata")) {
                 // as nodes up to 0.3.0 answer for a pod
                 exchange.sendResponseHeaders(400, -1);
