@@ -364,6 +364,7 @@ final class GroupMirrorTest {
         awaitAmendment("b refused");
 
         joins("c");
+        awaitEndpoints("all", "a", "c");
 
         await().during(Duration.ofSeconds(2))
                 .untilAsserted(() -> assertThat(node.amendments()).containsExactly("b refused"));

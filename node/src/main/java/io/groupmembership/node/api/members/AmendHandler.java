@@ -86,7 +86,9 @@ class AmendHandler {
                             : handovers.giveUp(amend, token, key));
         } else if (key.isEmpty() && isFromOldAgent(http, amend)) {
             result = oldAgents.giveUp(amend);
-        } else if (request.metadata() != null && request.metadata().containsKey(PodRun.TERMINATING)) {
+        } else if (writes.level() == FormatLevel.LEVEL_1
+                && request.metadata() != null
+                && request.metadata().containsKey(PodRun.TERMINATING)) {
             result = markAsTerminating(key, amend);
         } else {
             result = propose(key, amend);
@@ -113,6 +115,7 @@ class AmendHandler {
     /** The operator marks every pod that is deleted, so leaving level 1 for a mark would soon prevent any rollback. */
     private CompletableFuture<Result> markAsTerminating(
             Optional<CommandRequest.IdempotencyKey> key, Command.Amend amend) {
+        // this node may only be behind
         return reads.readLatest(MembershipState::level).thenCompose(level -> {
             if (level == FormatLevel.LEVEL_1) {
                 throw Problems.conflict("older-node", "a cluster at format level 1 does not mark terminating pods");
