@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Handles requests to change a member in place: drain it, set its readiness or metadata, or give up its lead. */
 @ApplicationScoped
@@ -62,11 +61,7 @@ class AmendHandler {
         outage.checkBody(http, HeartbeatKeyRights.onlyGivesUp(request));
         Long failedToken = request.failedToken();
         if (failedToken != null) {
-            return recordFailure(
-                    group,
-                    memberId,
-                    incarnation,
-                    metadata -> AmendValidation.markedAsFailed(request, failedToken, metadata));
+            return recordFailure(group, memberId, incarnation, request, failedToken);
         }
         List<Amendment> amendments = AmendValidation.amendments(request, writes.metadata(group, memberId));
         Command.Amend amend = new Command.Amend(group, memberId, incarnation, amendments);
@@ -100,13 +95,14 @@ class AmendHandler {
      * Marks a leader's work as failed. It reads the latest metadata first, because the amendment replaces all of it.
      */
     private CompletableFuture<AmendResponse> recordFailure(
-            GroupKey group, String memberId, OptionalLong incarnation, Function<Map<String, String>, Amendment> mark) {
+            GroupKey group, String memberId, OptionalLong incarnation, AmendRequest request, long failedToken) {
         if (incarnation.isEmpty()) {
             throw Problems.invalidParameter("incarnation", "is required with failedToken");
         }
         return reads.readLatest(state -> state.member(group, memberId)).thenCompose(member -> {
-            Amendment marked =
-                    mark.apply(member.map(one -> one.spec().metadata()).orElse(Map.of()));
+            Map<String, String> metadata =
+                    member.map(one -> one.spec().metadata()).orElse(Map.of());
+            Amendment marked = AmendValidation.markedAsFailed(request, failedToken, metadata);
             Command.Amend amend = new Command.Amend(group, memberId, incarnation, List.of(marked));
             return propose(Optional.empty(), amend).thenApply(done -> response(amend, done));
         });
