@@ -1,32 +1,27 @@
 package io.groupmembership.node.raft.ratis;
 
-import java.io.File;
+import io.groupmembership.node.raft.storage.LogSegment;
 import java.io.IOException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.nio.file.Path;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 
 /**
  * Bounds the bytes of log that stay after a snapshot. Ratis can only keep a number of entries for slow followers, and a
  * thousand large entries fill a volume.
  */
 public final class LogPurge {
-    private static final Pattern CLOSED = Pattern.compile("log_\\d+-(\\d+)");
-
     private LogPurge() {}
 
     /** Deletes the segments that the snapshot covers, except those within the newest bytes of the log. */
     public static void keepAtMost(long bytes, RaftServer.Division division, long snapshotIndex) throws IOException {
         long kept = 0;
-        for (LogSegmentPath segment :
-                LogSegmentPath.getLogSegmentPaths(division.getRaftStorage()).reversed()) {
-            File file = segment.getPath().toFile();
+        Path current = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+        // Ratis's own listing deletes an empty open segment, even one that the log's writer has just created
+        for (LogSegment.SegmentName segment : LogSegment.names(current).reversed()) {
             // 0 if Ratis has just renamed the open segment
-            kept += file.length();
-            Matcher closed = CLOSED.matcher(file.getName());
-            if (kept > bytes && closed.matches()) {
-                RatisInternals.purge(division.getRaftLog(), Math.min(Long.parseLong(closed.group(1)), snapshotIndex));
+            kept += segment.file().toFile().length();
+            if (kept > bytes && segment.end() >= 0) {
+                RatisInternals.purge(division.getRaftLog(), Math.min(segment.end(), snapshotIndex));
                 return;
             }
         }

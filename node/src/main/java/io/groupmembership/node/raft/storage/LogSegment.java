@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param flaw what is wrong after that
  * @param configurations the bytes of the entries that are configurations, by index
  */
-record LogSegment(
+public record LogSegment(
         Path file,
         long start,
         long end,
@@ -102,7 +102,8 @@ record LogSegment(
         return Optional.empty();
     }
 
-    private static List<SegmentName> names(Path directory) throws IOException {
+    /** Lists the segments in a directory, oldest first, without changing any file. */
+    public static List<SegmentName> names(Path directory) throws IOException {
         List<SegmentName> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
             files.forEach(file -> parseName(file).ifPresent(names::add));
@@ -111,7 +112,8 @@ record LogSegment(
         return names;
     }
 
-    private record SegmentName(Path file, long start, long end) {}
+    /** A segment's file and the indices in its name. The end is -1 if the segment is open. */
+    public record SegmentName(Path file, long start, long end) {}
 
     /** Parses a file name; empty if it is not that of a segment. */
     private static Optional<SegmentName> parseName(Path file) {
