@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.ratis;
 import java.io.File;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -34,8 +34,9 @@ record PartialSnapshotCleaner(Supplier<RaftServer> server) implements ServerInte
             public void onMessage(Q message) {
                 if (first == null && message instanceof InstallSnapshotRequestProto chunk) {
                     first = chunk;
-                    // the connection of an earlier attempt may have died without a reset
-                    delete(chunk, _ -> true);
+                    // the connection of an earlier attempt may have died without a reset, but a deposed leader
+                    // must not disturb its successor's attempt
+                    delete(chunk, (term, _) -> chunk.getLeaderTerm() >= term);
                 }
                 super.onMessage(message);
             }
@@ -55,18 +56,20 @@ record PartialSnapshotCleaner(Supplier<RaftServer> server) implements ServerInte
             private void onEnded() {
                 if (first != null) {
                     String attempt = first.getSnapshotChunk().getRequestId();
-                    delete(first, name -> name.endsWith(attempt));
+                    delete(first, (_, name) -> name.endsWith(attempt));
                 }
             }
         };
     }
 
-    private void delete(InstallSnapshotRequestProto chunk, Predicate<String> names) {
+    /** Deletes the attempts that a filter selects, given this node's term and the name of a directory. */
+    private void delete(InstallSnapshotRequestProto chunk, BiPredicate<Long, String> filter) {
         Divisions.of(server.get(), chunk.getServerRequest()).ifPresent(division -> {
             // Ratis holds this lock while it writes a chunk, and while it installs the snapshot
             synchronized (division) {
-                File[] attempts =
-                        division.getRaftStorage().getStorageDir().getTmpDir().listFiles((_, name) -> names.test(name));
+                long term = division.getInfo().getCurrentTerm();
+                File directory = division.getRaftStorage().getStorageDir().getTmpDir();
+                File[] attempts = directory.listFiles((_, name) -> filter.test(term, name));
                 for (File attempt : Objects.requireNonNullElse(attempts, new File[0])) {
                     try {
                         FileUtils.deleteFully(attempt);

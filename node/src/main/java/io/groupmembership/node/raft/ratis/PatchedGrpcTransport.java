@@ -43,7 +43,9 @@ public final class PatchedGrpcTransport implements RpcType {
                                     .intercept(new UnknownCandidatePatch(replies::server))
                                     .intercept(new StaleSnapshotPatch(replies::server))
                                     .intercept(new FirstEntryCommitPatch())
-                                    .intercept(new PartialSnapshotCleaner(replies::server)),
+                                    .intercept(new PartialSnapshotCleaner(replies::server))
+                                    // the last one runs first, so the others check a chunk after its wait
+                                    .intercept(new EarlySnapshotPatch(replies::server)),
                             replies::server)
                     : server;
         });

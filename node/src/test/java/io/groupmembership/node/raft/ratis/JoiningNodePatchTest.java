@@ -26,6 +26,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -170,23 +172,40 @@ class JoiningNodePatchTest {
         assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
         assertThat(send(after(1).setLeaderTerm(term).setLeaderCommit(committed)))
                 .isEqualTo(AppendResult.SUCCESS);
-        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
 
-        RaftServerProtocolServiceGrpc.newStub(channel)
-                .installSnapshot(completing(reply))
-                .onNext(InstallSnapshotRequestProto.newBuilder()
-                        .setServerRequest(after(0).getServerRequest())
-                        .setLeaderTerm(TERM)
-                        .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
-                                .setTermIndex(TermIndexProto.newBuilder().setTerm(TERM)))
-                        .setLastRaftConfigurationLogEntryProto(
-                                configuration(0, LEADER).getEntries(0))
-                        .build());
+        sendFirstChunk(TERM, 0);
 
-        assertThat(reply).succeedsWithin(TestCluster.TIMEOUT);
         assertThat(division.getRaftConf().getCurrentPeers())
                 .as("after a part from a %s leader", leader)
                 .hasSize(2);
+    }
+
+    @Test
+    void oldEntriesDoNotOverwriteTheConfigurationOfASnapshot() throws Exception {
+        int backlog = 100;
+        long snapshotIndex = 1_000;
+        AppendEntriesRequestProto.Builder entries = after(0).setLeaderCommit(backlog);
+        for (int index = 1; index <= backlog; index++) {
+            entries.addEntries(configuration(index, LEADER).getEntries(0));
+        }
+        assertThat(send(entries)).isEqualTo(AppendResult.SUCCESS);
+
+        assertThat(sendFirstChunk(TERM, snapshotIndex)).isEqualTo(InstallSnapshotResult.SUCCESS);
+        await().atMost(TestCluster.TIMEOUT).until(() -> division.getInfo().getLastAppliedIndex() == backlog);
+
+        Path current = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+        LogEntryProto saved = LogEntryProto.parseFrom(Files.readAllBytes(current.resolve("raft-meta.conf")));
+        assertThat(ends).isEmpty();
+        assertThat(saved.getIndex()).isEqualTo(snapshotIndex);
+    }
+
+    @Test
+    void aChunkOfADeposedLeaderDoesNotDeleteTheCurrentTransfer() throws Exception {
+        assertThat(sendFirstChunk(TERM + 1, 20)).isEqualTo(InstallSnapshotResult.SUCCESS);
+
+        assertThat(sendFirstChunk(TERM, 10)).isEqualTo(InstallSnapshotResult.NOT_LEADER);
+
+        assertThat(division.getRaftStorage().getStorageDir().getTmpDir()).isNotEmptyDirectory();
     }
 
     /** The same happens to a founder that has led for a moment, and has written the first entry only to its own log. */
@@ -200,6 +219,25 @@ class JoiningNodePatchTest {
         assertThat(send(replacement)).isEqualTo(AppendResult.SUCCESS);
         assertThat(division.getRaftLog().getLastEntryTermIndex().getTerm()).isEqualTo(TERM + 1);
         assertThat(division.getRaftLog().getLastCommittedIndex()).isZero();
+    }
+
+    /** Begins the transfer of a snapshot that ends with a configuration at this index, and leaves it open. */
+    private InstallSnapshotResult sendFirstChunk(long leaderTerm, long index) throws Exception {
+        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
+        RaftServerProtocolServiceGrpc.newStub(channel)
+                .installSnapshot(completing(reply))
+                .onNext(InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(after(0).getServerRequest())
+                        .setLeaderTerm(leaderTerm)
+                        .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                                .setRequestId(UUID.randomUUID().toString())
+                                .setTermIndex(TermIndexProto.newBuilder()
+                                        .setTerm(TERM)
+                                        .setIndex(index)))
+                        .setLastRaftConfigurationLogEntryProto(
+                                configuration(index, LEADER).getEntries(0))
+                        .build());
+        return reply.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getResult();
     }
 
     private boolean vote(RaftPeer of, boolean preVote) {
