@@ -106,7 +106,8 @@ class MinorityIT {
                 .as("views: one or two for those whom the majority watched, as many for those whom it took over")
                 .isBetween(1L, 4L);
         assertThat(alone.get(group.path()).status()).isEqualTo(503);
-        assertThat(alone.post(group.members(), Group.joiner("late", "127.0.0.1:1", "tcp"))
+        // a write whose outcome is unknown may take effect after the partition, so it goes to a group of its own
+        assertThat(alone.post(new Group(cluster, "other").members(), Group.joiner("late", "127.0.0.1:1", "tcp"))
                         .status())
                 .isEqualTo(503);
         watch.awaitEnd();
@@ -125,7 +126,9 @@ class MinorityIT {
         cut.forEach(PacketFilter::end);
 
         // then
-        assertThat(group.awaitView("all nodes agree", _ -> true).get("view")).isEqualTo(after.get("view"));
+        JsonNode healed = group.view();
+        assertThat(Group.incarnations(healed)).containsExactlyInAnyOrderEntriesOf(fleet.at(OURS));
+        assertThat(healed.get("view")).isEqualTo(after.get("view"));
         assertThat(fleet.leasesAt(OURS)).isEqualTo(MEMBERS / 2);
     }
 
