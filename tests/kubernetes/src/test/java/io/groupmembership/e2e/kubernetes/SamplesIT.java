@@ -146,8 +146,9 @@ class SamplesIT {
     private void awaitEvenShards() {
         namespace.awaitMembers("crawlers", 3);
         namespace.await("each pod has its third", () -> {
+            // a pod of the old revision may disappear after kubectl has listed it
             List<List<String>> shares = namespace
-                    .kubectl("logs", "-l", "app=crawler", "-c", "app", "--tail", "1")
+                    .kubectl("logs", "-l", "app=crawler", "-c", "app", "--tail", "1", "--ignore-errors")
                     .lines()
                     .map(line -> List.of(line.replace("my shards: ", "").split(" ", -1)))
                     .toList();
