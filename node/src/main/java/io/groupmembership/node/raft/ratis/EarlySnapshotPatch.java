@@ -12,6 +12,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds back each chunk of a snapshot until the follower has applied its committed entries.
@@ -23,6 +25,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * <p>It must not refuse the chunk at once: a leader up to 0.2.0 would retry without a pause, and run out of memory.
  */
 record EarlySnapshotPatch(Supplier<RaftServer> server) implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlySnapshotPatch.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -33,6 +36,7 @@ record EarlySnapshotPatch(Supplier<RaftServer> server) implements ServerIntercep
             @Override
             public void onMessage(Q message) {
                 if (message instanceof InstallSnapshotRequestProto chunk && !awaitApplied(chunk)) {
+                    LOG.warn("this node can't accept a snapshot yet, because it is still applying its own log");
                     call.close(Status.UNAVAILABLE.withDescription("it is still applying its own log"), new Metadata());
                 } else {
                     super.onMessage(message);
