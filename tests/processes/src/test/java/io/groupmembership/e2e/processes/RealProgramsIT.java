@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(StartedResources.class)
 @Tag("long")
-@Needs({"root", "iptables", "cc", "curl", "sudo", "celery", "busybox", "docker", "postgres"})
+@Needs({"root", "iptables", "cc", "curl", "sudo", "celery", "busybox", "docker", "postgres", "nginx"})
 class RealProgramsIT {
     private static final String IMAGE = "local/real-programs:" + UUID.randomUUID();
     private static final Map<String, Integer> POLICY = Map.of("intervalMillis", 1_000, "misses", 10);
