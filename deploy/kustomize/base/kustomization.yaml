@@ -15,4 +15,4 @@ resources:
   - webhook.yaml
 images:
   - name: groupmembership/operator
-    newTag: 0.4.0
+    newTag: 0.5.0

@@ -45,6 +45,7 @@ class UpgradeSoak {
     private static final String SECOND = "378d585c";
     private static final String THIRD = "fcad2efe";
     private static final String FOURTH = "e6671448";
+    private static final String FIFTH = "940d24bf";
 
     /** Of the store; kept members need the rest. */
     private static final double NEARLY_FULL = 0.98;
@@ -250,6 +251,11 @@ class UpgradeSoak {
     @Test
     void aClusterOfTheFourthReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
         goForwardAndBackWhileLeadAndShardsMove(FOURTH, 8, 1);
+    }
+
+    @Test
+    void aClusterOfTheFifthReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
+        goForwardAndBackWhileLeadAndShardsMove(FIFTH, 8, 1);
     }
 
     /** @param level the highest format level of the release */
