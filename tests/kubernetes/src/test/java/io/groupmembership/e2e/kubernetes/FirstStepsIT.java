@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.groupmembership.testing.Needs;
-import io.groupmembership.testing.SecondTry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -26,14 +25,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** What a user does first: a cluster, a label on pods, and a look at who is in. */
-@SecondTry("a kubelet that shares two cores with 25 pods can kill one before it has said goodbye")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class FirstStepsIT {
     private final Namespace namespace = new Namespace("first-steps");
 
-    /** Each test needs all of this if it runs a second time, alone. */
     @BeforeAll
     void aClusterOfThreeWithFiveMembers() {
         namespace.apply(Manifests.cluster("demo", 3));
