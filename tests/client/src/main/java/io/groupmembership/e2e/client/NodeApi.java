@@ -16,15 +16,20 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The HTTP API of one node, as any client sees it. */
-public record NodeApi(URI base) {
+public record NodeApi(URI base, HttpClient client) {
     /** Far beyond every limit of a node: a test that waits so long has found something. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final HttpClient CLIENT = HttpClient.newBuilder()
+    private static final HttpClient PLAIN_CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(2))
             .build();
+
+    /** For a node without TLS. */
+    public NodeApi(URI base) {
+        this(base, PLAIN_CLIENT);
+    }
 
     /** What a node answered. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -80,13 +85,13 @@ public record NodeApi(URI base) {
 
     /** A GET that is answered whenever the node gets to it. */
     public CompletableFuture<Answer> getLater(String path) {
-        return CLIENT.sendAsync(request("GET", path, BodyPublishers.noBody()), BodyHandlers.ofByteArray())
+        return client.sendAsync(request("GET", path, BodyPublishers.noBody()), BodyHandlers.ofByteArray())
                 .thenApply(NodeApi::answer);
     }
 
     private Answer send(String method, String path, BodyPublisher body, String... headers)
             throws IOException, InterruptedException {
-        return answer(CLIENT.send(request(method, path, body, headers), BodyHandlers.ofByteArray()));
+        return answer(client.send(request(method, path, body, headers), BodyHandlers.ofByteArray()));
     }
 
     private HttpRequest request(String method, String path, BodyPublisher body, String... headers) {

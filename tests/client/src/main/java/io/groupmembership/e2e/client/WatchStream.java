@@ -11,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +47,8 @@ public final class WatchStream implements StartedResources.Part {
         }
         HttpClient client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2))
+                .connectTimeout(node.client().connectTimeout().orElseThrow())
+                .sslContext(node.client().sslContext())
                 .build();
         HttpResponse<InputStream> response = client.send(request.build(), BodyHandlers.ofInputStream());
         if (response.statusCode() != 200) {

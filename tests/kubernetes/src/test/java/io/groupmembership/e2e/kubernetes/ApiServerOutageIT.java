@@ -106,8 +106,10 @@ class ApiServerOutageIT {
 
     @BeforeAll
     void threeNodesAndThreeWorkers() {
+        // K3s is one process, so its API server can't be paused alone.
+        kubernetes.assumeOurImage();
         kubernetes.onServer("sh", "-c", "mkdir -p %1$s && cd %1$s && rm -f ./* && touch lines".formatted(DIRECTORY));
-        namespace.apply(Manifests.secureCluster("demo", 3)).awaitReady("demo", 3);
+        namespace.apply(Manifests.cluster("demo", 3)).awaitReady("demo", 3);
         namespace.apply(WORKERS).awaitMembers("workers", 3);
     }
 

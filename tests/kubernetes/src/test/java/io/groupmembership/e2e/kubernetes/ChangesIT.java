@@ -47,8 +47,8 @@ class ChangesIT {
 
     @Test
     void theCommandRunsThroughEveryChangeAndNoWriteIsLost() throws Exception {
-        operator.set("GM_CERTIFICATE_TRUST_WAIT=" + (kubernetes.pollsQuickly() ? "20s" : "150s"));
-        namespace.apply(Manifests.secureCluster("demo", 3, "security: {access: open}"));
+        operator.set("GM_CERTIFICATE_TRUST_WAIT=" + (kubernetes.runsOurImage() ? "20s" : "150s"));
+        namespace.apply(Manifests.cluster("demo", 3, "security: {access: open}"));
         Path theirs = createSecrets();
         namespace.awaitReady("demo", 3);
         WriterPods writers = new WriterPods(namespace);

@@ -43,7 +43,7 @@ class ChartsIT {
         AtomicLong maxCopies = new AtomicLong();
         try (Namespace namespace = new Namespace("charts");
                 ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor()) {
-            namespace.apply(Manifests.secureCluster("demo", 1)).awaitReady("demo", 1);
+            namespace.apply(Manifests.cluster("demo", 1)).awaitReady("demo", 1);
             var _ = counter.scheduleWithFixedDelay(
                     () -> maxCopies.accumulateAndGet(copies(), Math::max), 0, 100, TimeUnit.MILLISECONDS);
             type("kubectl config set-context --current --namespace charts");

@@ -22,7 +22,7 @@ class CorrectionsIT {
 
     @Test
     void anImageThatDoesNotExist() {
-        isCorrected("image: local/mistyped:1", "Pod demo-0: ", "{\"spec\": {\"image\": null}}");
+        isCorrected("image: localhost/mistyped:1", "Pod demo-0: ", "{\"spec\": {\"image\": null}}");
     }
 
     @Test

@@ -50,7 +50,7 @@ class GroupStatusIT {
                 owner.kubeconfig());
         kubernetes.kubectl("label", "namespace", team.name(), "status-test=yes");
         team.kubectl("create", "rolebinding", "admin", "--clusterrole=admin", "--user=somebody-of-the-team");
-        platform.apply(Manifests.secureCluster(
+        platform.apply(Manifests.cluster(
                 "main", 1, "allowedNamespaces: {from: Selector, selector: {matchLabels: {status-test: 'yes'}}}"));
         platform.awaitReady("main", 1);
         team.apply("""
@@ -151,7 +151,7 @@ class GroupStatusIT {
         for (String kind : List.of("secrets", "pods", "configmaps")) {
             assertThatThrownBy(() -> platform.kubectl("get", kind, AS_TEAM)).hasMessageContaining("Forbidden");
         }
-        platform.apply(Manifests.cluster("open", 1)
+        platform.apply(Manifests.cluster("open", 1, "security: {transport: plain, access: open}")
                 .replace("{name: open}", "{name: open, annotations: {groupmembership.io/paused: 'true'}}"));
         assertThatThrownBy(() -> owner.gm("team-role", platform.name() + "/open"))
                 .hasMessageContaining("has no TLS");

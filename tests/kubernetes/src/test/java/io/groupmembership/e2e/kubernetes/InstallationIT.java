@@ -184,7 +184,7 @@ class InstallationIT {
         namespace.apply(sample("backups-reader.yaml"));
         namespace.kubectl("delete", "gmc", "demo");
         namespace.kubectl("delete", "pvc,secret", "-l", "groupmembership.io/cluster=demo");
-        namespace.apply(Manifests.secureCluster("demo", 3, "startFrom: Backup"));
+        namespace.apply(Manifests.cluster("demo", 3, "startFrom: Backup"));
         namespace.kubectl("wait", "--for=condition=Ready", "pod/demo-backups", Namespace.TIMEOUT_OPTION);
         String newest = namespace
                 .kubectl("exec", "demo-backups", "--", "ls", "/backups")
@@ -211,7 +211,7 @@ class InstallationIT {
         Path chart = directory.resolve("chart");
         Files.createDirectories(chart.resolve("templates"));
         Files.writeString(chart.resolve("Chart.yaml"), "{apiVersion: v2, name: demo, version: 1.0.0}");
-        Files.writeString(chart.resolve("templates/cluster.yaml"), Manifests.secureCluster("demo", 1, spec));
+        Files.writeString(chart.resolve("templates/cluster.yaml"), Manifests.cluster("demo", 1, spec));
         helm.run(
                 verb,
                 "demo",

@@ -27,7 +27,7 @@ import org.testcontainers.utility.DockerImageName;
  * each test process. Only one class uses it at a time, and may stop its operator. A test that harms machines starts
  * another. Neither the tests nor the programs that they start use {@code KUBECONFIG} or {@code ~/.kube/config}.
  *
- * <p>The image is {@code GM_KUBERNETES_IMAGE}, or else the one that tests/kubernetes builds if no image can be pulled.
+ * <p>The image is {@code GM_KUBERNETES_IMAGE}, or else the one that tests/kubernetes builds.
  */
 final class Kubernetes {
     /** The repository. */
@@ -106,14 +106,18 @@ final class Kubernetes {
     static K3sContainer newServer() {
         return new K3sContainer(DockerImageName.parse(image()).asCompatibleSubstituteFor("rancher/k3s"))
                 .withCreateContainerCmdModifier(command -> command.withHostName("server"))
+                .withStartupTimeout(Namespace.TIMEOUT)
                 .withEnv("KUBELET_ARGS", "--sync-frequency=4s");
     }
 
-    /**
-     * Whether its kubelets bring what has changed in a Secret to the pods within half a minute: the image has to help.
-     */
-    boolean pollsQuickly() {
+    /** Only the kubelets of our image bring the changes of a Secret to the pods within half a minute. */
+    boolean runsOurImage() {
         return container.isPresent() && given("GM_KUBERNETES_IMAGE").isEmpty();
+    }
+
+    /** Skips a test that needs the processes, files or tools of the image that tests/kubernetes builds. */
+    void assumeOurImage() {
+        Assumptions.assumeTrue(runsOurImage(), "this Kubernetes does not run the image of tests/kubernetes");
     }
 
     /**
@@ -134,11 +138,10 @@ final class Kubernetes {
     }
 
     static String image() {
-        return given("GM_KUBERNETES_IMAGE")
-                .orElseGet(() -> run(
-                                Duration.ofMinutes(30),
-                                HOME.resolve("tests/kubernetes/build").toString())
-                        .strip());
+        return run(
+                        Duration.ofMinutes(30),
+                        HOME.resolve("tests/kubernetes/build").toString())
+                .strip();
     }
 
     /** An environment variable; empty if it is unset or empty. */
@@ -152,7 +155,7 @@ final class Kubernetes {
 
     /** What stands for an application: a shell and the usual small programs. */
     String applicationImage() {
-        return given("GM_APPLICATION_IMAGE").orElse("docker.io/local/busybox:1");
+        return given("GM_APPLICATION_IMAGE").orElse("docker.io/library/busybox:1");
     }
 
     /** The server's container, for what is done to a machine; empty for a Kubernetes that was there before. */

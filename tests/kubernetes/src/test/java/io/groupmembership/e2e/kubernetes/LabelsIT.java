@@ -49,7 +49,7 @@ class LabelsIT {
         kubernetes.kubectl(
                 "label", "--overwrite", "namespace", namespace.name(), allowed.name(), SYSTEM, "labels-test=yes");
         namespace
-                .apply(Manifests.secureCluster(
+                .apply(Manifests.cluster(
                         CLUSTER,
                         1,
                         "allowedNamespaces: {from: Selector, selector: {matchLabels: {labels-test: 'yes'}}}"))

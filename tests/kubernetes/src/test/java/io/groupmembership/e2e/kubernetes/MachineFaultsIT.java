@@ -74,7 +74,7 @@ class MachineFaultsIT {
                 .apply(Manifests.deployment("near", GROUP, NEAR, on(Machine.SERVER)))
                 .apply(Manifests.deployment("far", GROUP, FAR, on(machine.name())));
         namespace.awaitMembers(GROUP, NEAR + FAR);
-        nodes = new ClusterNodes(namespace, "demo");
+        nodes = namespace.nodes("demo");
     }
 
     @BeforeEach

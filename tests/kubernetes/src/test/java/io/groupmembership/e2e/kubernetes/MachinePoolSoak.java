@@ -49,7 +49,7 @@ class MachinePoolSoak {
         assertThat(namespace.pods("groupmembership.io/cluster", "demo"))
                 .extracting(pod -> pod.getSpec().getNodeName())
                 .doesNotHaveDuplicates();
-        nodes = new ClusterNodes(namespace, "demo");
+        nodes = namespace.nodes("demo");
         namespace.apply(Manifests.deployment("shop", GROUP, PODS));
         namespace.awaitMembers(GROUP, PODS);
     }

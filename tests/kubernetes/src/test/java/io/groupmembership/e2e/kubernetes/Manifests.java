@@ -1,7 +1,5 @@
 package io.groupmembership.e2e.kubernetes;
 
-import java.util.Arrays;
-
 /** The manifests that users would write. APPLICATION_IMAGE stands for an image with a shell. */
 final class Manifests {
     /** What an application needs in a namespace with the Pod Security level restricted. */
@@ -10,15 +8,8 @@ final class Manifests {
 
     private Manifests() {}
 
-    /** In plain text and open, so that a test can ask its nodes from outside. */
+    /** A cluster with the default security, which is TLS and RBAC, unless the further lines of its spec set another. */
     static String cluster(String name, int replicas, String... more) {
-        String[] all = Arrays.copyOf(more, more.length + 1);
-        all[more.length] = "security: {transport: plain, access: open}";
-        return secureCluster(name, replicas, all);
-    }
-
-    /** With nothing said of its security. */
-    static String secureCluster(String name, int replicas, String... more) {
         return """
                 apiVersion: groupmembership.io/v1alpha1
                 kind: GroupMembershipCluster

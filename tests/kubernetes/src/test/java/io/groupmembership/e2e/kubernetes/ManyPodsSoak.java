@@ -79,7 +79,7 @@ class ManyPodsSoak {
         // nobody is to be missed while the test runs
         namespace.apply(Manifests.cluster("demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}"));
         namespace.awaitReady("demo", 1);
-        nodes = new ClusterNodes(namespace, "demo");
+        nodes = namespace.nodes("demo");
         node = nodes.apis().getFirst();
         operator = StartedResources.add(new OperatorResourceUsage(namespace));
         machine.start();

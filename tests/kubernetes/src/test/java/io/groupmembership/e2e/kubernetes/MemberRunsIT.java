@@ -40,7 +40,7 @@ class MemberRunsIT {
         namespace.awaitReady("demo", 1);
         namespace
                 .apply(Manifests.deployment("pulls", GROUP, 1)
-                        .replace("image: APPLICATION_IMAGE", "image: registry.invalid/nothing:1"))
+                        .replace("image: APPLICATION_IMAGE", "image: localhost/nothing:1"))
                 .apply(Manifests.deployment("crashes", GROUP, 1)
                         .replace("trap 'exit 0' TERM; sleep infinity & wait", "exit 1"))
                 .apply(Manifests.deployment(

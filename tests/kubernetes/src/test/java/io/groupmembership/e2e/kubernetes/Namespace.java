@@ -3,7 +3,6 @@ package io.groupmembership.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -14,12 +13,12 @@ import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.crds.NodeStatus;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,10 +35,11 @@ final class Namespace implements AutoCloseable {
     /** The same for what kubectl waits for. */
     static final String TIMEOUT_OPTION = "--timeout=" + TIMEOUT.toSeconds() + "s";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private final Kubernetes kubernetes;
     private final String name;
+
+    /** A cluster that is created again has another uid, and another CA. */
+    private final Map<String, ClusterNodes> nodesByClusterUid = new ConcurrentHashMap<>();
 
     Namespace(String name) {
         this(Kubernetes.get(), name);
@@ -244,14 +244,15 @@ final class Namespace implements AutoCloseable {
         return get(cluster, "/v1/namespaces/" + name + "/groups/" + group);
     }
 
-    /** Asks a node of a cluster, through the API server; missing where the node knows of no such thing. */
+    /** Asks a node of a cluster; the answer is missing if the node knows of no such thing. */
     JsonNode get(String cluster, String path) {
-        String answer = client().raw("/api/v1/namespaces/" + name + "/services/" + cluster + ":7700/proxy" + path);
-        try {
-            return answer == null ? MissingNode.getInstance() : JSON.readTree(answer);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return nodes(cluster).get(path);
+    }
+
+    /** Connects to the nodes of a cluster at the first call. The operator must have issued its certificates. */
+    ClusterNodes nodes(String cluster) {
+        return nodesByClusterUid.computeIfAbsent(
+                cluster(cluster).getMetadata().getUid(), _ -> new ClusterNodes(this, cluster));
     }
 
     /** From the machine that the pod is on: an image without a shell has no kill. */
@@ -301,6 +302,7 @@ final class Namespace implements AutoCloseable {
 
     @Override
     public void close() {
+        nodesByClusterUid.values().forEach(ClusterNodes::disconnect);
         // Kubernetes sleeps for half of the pods' grace period if a namespace that is deleted has any
         client().resources(GroupMembershipCluster.class).inNamespace(name).delete();
         client().apps().statefulSets().inNamespace(name).delete();

@@ -45,7 +45,7 @@ class NamespacesIT {
         workstation = Workstation.of(kubernetes, directory);
         allow(modest);
         allow(greedy);
-        platform.apply(Manifests.secureCluster(
+        platform.apply(Manifests.cluster(
                 "shared",
                 1,
                 "allowedNamespaces: {from: Selector, selector: {matchLabels: {teams-test: 'yes'}}}",

@@ -30,7 +30,7 @@ class NothingLostIT {
     private static final String HAND_OVER = "app.kubernetes.io/managed-by=operator.groupmembership.io";
     private static final String WHILE_LEADER = "groupmembership.io/run=while-leader";
     private static final String GROUP = "groupmembership.io/group=jobs";
-    private static final String CLUSTER = Manifests.secureCluster("shop", 1, "storage: {whenScaled: Delete}");
+    private static final String CLUSTER = Manifests.cluster("shop", 1, "storage: {whenScaled: Delete}");
 
     /** Of each kind, an object with a name that the cluster needs. */
     private static final String APPLICATION = Manifests.service("shop", "app", "shop") + """

@@ -41,14 +41,18 @@ final class OutsideClient implements AutoCloseable {
     private OutsideClient(OutsidePorts ports, SSLContext context) {
         this.ports = ports;
         this.context = context;
-        this.client = HttpClient.newBuilder()
+        this.client = httpClient(context);
+    }
+
+    static HttpClient httpClient(SSLContext context) {
+        return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(5))
                 .sslContext(context)
                 .build();
     }
 
-    private static SSLContext context(TlsFiles files) throws TlsException, GeneralSecurityException {
+    static SSLContext context(TlsFiles files) throws TlsException, GeneralSecurityException {
         ReloadingTls tls = ReloadingTls.of(files);
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(

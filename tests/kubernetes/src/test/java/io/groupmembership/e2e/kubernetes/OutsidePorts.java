@@ -25,7 +25,7 @@ record OutsidePorts(String machine, List<ServicePort> ports) {
                 .inNamespace(namespace.name())
                 .resource(new ServiceBuilder()
                         .withNewMetadata()
-                        .withName(cluster + "-outside")
+                        .withGenerateName(cluster + "-outside-")
                         .endMetadata()
                         .withNewSpec()
                         .withType("NodePort")

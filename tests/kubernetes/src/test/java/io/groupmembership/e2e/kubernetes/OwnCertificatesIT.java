@@ -49,7 +49,7 @@ class OwnCertificatesIT {
             apply(namespace, "demo-node-certificate", certificates.resolve("node-1"));
             apply(namespace, "demo-operator-certificate", certificates.resolve("admin"));
             namespace.apply(
-                    Manifests.secureCluster(
+                    Manifests.cluster(
                             "demo",
                             3,
                             "security: {nodeSecretName: demo-node-certificate, operatorSecretName: demo-operator-certificate}"));

@@ -59,7 +59,7 @@ class OwnObjectsIT {
         Files.writeString(
                 templates.resolve("group.yaml"),
                 "{{ if .Values.group }}\n" + Manifests.groupWithService("cart") + "{{ end }}");
-        shop.apply(Manifests.secureCluster("demo", 1));
+        shop.apply(Manifests.cluster("demo", 1));
         shop.awaitReady("demo", 1);
     }
 

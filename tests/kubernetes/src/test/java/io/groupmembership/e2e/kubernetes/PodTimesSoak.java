@@ -10,14 +10,17 @@ import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
@@ -47,7 +50,7 @@ class PodTimesSoak {
     void aCluster() {
         namespace.apply(Manifests.cluster("demo", 3));
         namespace.awaitReady("demo", 3);
-        node = new ClusterNodes(namespace, "demo").apis().getFirst();
+        node = namespace.nodes("demo").apis().getFirst();
     }
 
     @AfterAll
@@ -74,7 +77,8 @@ class PodTimesSoak {
         assertThat(node.put("/v1/namespaces/" + namespace.name() + "/groups/payments/policy", Map.of("misses", 3))
                         .status())
                 .isEqualTo(200);
-        try (GroupWatch watch = GroupWatch.ofNodes(List.of(node.base()), namespace.name(), "payments")) {
+        try (GroupWatch watch = GroupWatch.ofNodes(
+                List.of(node.base()), namespace.name(), "payments", node.client(), Optional::empty)) {
             watch.onChange(view -> {
                 double now = uptime();
                 Set<Long> there = view.members().stream()
@@ -145,10 +149,12 @@ class PodTimesSoak {
         assertThat(pods).hasSize(WAITING);
         AtomicInteger asked = new AtomicInteger();
         Map<Integer, Integer> others = new ConcurrentHashMap<>();
-        List<Thread> agents = new ArrayList<>();
-        for (Pod pod : pods) {
-            agents.add(Thread.ofVirtual().start(() -> ask(pod, asked, others)));
-        }
+        List<Thread> agents = new CopyOnWriteArrayList<>();
+        // A thousand TLS handshakes at once would time out.
+        RollOutIT.each(
+                WAITING,
+                Duration.ofSeconds(30),
+                i -> agents.add(Thread.ofVirtual().start(() -> ask(pods.get(i), asked, others))));
         for (int minute = 1; minute <= 6; minute++) {
             double readsBefore = podReads();
             int askedBefore = asked.get();

@@ -43,7 +43,7 @@ class RecoveryIT {
         workstation = Workstation.of(Kubernetes.get(), directory);
         namespace.kubectl("create", "serviceaccount", "reader");
         namespace.kubectl("create", "rolebinding", "reader", "--clusterrole=view", "--serviceaccount=recovery:reader");
-        namespace.apply(Manifests.secureCluster("demo", 3));
+        namespace.apply(Manifests.cluster("demo", 3));
         namespace.awaitReady("demo", 3);
         namespace.apply(Manifests.deployment("shop", "payments", 3));
         namespace.awaitMembers("payments", 3);

@@ -89,7 +89,7 @@ class RollOutIT {
         operator = StartedResources.add(new OperatorResourceUsage(namespace));
         restarts = operator.restarts();
         namespace.awaitReady("demo", 1);
-        ClusterNodes nodes = new ClusterNodes(namespace, "demo");
+        ClusterNodes nodes = namespace.nodes("demo");
         node = nodes.apis().getFirst();
         group = new Group(nodes, namespace.name(), "payments");
         machine.start();

@@ -41,7 +41,7 @@ class ScalingIT {
         namespace.apply(Manifests.cluster(
                 "demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}", "storage: {whenScaled: Delete}"));
         namespace.awaitReady("demo", 1);
-        nodes = new ClusterNodes(namespace, "demo");
+        nodes = namespace.nodes("demo");
     }
 
     @AfterAll

@@ -45,7 +45,7 @@ class SecretChangesIT {
     static Path directory;
 
     private final SystemDeployment operator = SystemDeployment.operator();
-    private final Duration wait = Kubernetes.get().pollsQuickly() ? QUICK_KUBELET : DEFAULT_KUBELET_DELAY;
+    private final Duration wait = Kubernetes.get().runsOurImage() ? QUICK_KUBELET : DEFAULT_KUBELET_DELAY;
 
     /** More than half of it, and two waits: for its first use before the operator goes, and for the next one after that. */
     private final Duration life = wait.multipliedBy(10);

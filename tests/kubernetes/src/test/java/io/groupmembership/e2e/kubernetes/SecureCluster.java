@@ -65,7 +65,7 @@ final class SecureCluster implements AutoCloseable {
         members = group + "/members";
         authorities = directory.resolve("ca.crt");
         namespace.kubectl("label", "namespace", namespace.name(), "pod-security.kubernetes.io/enforce=restricted");
-        namespace.apply(Manifests.secureCluster("demo", 3));
+        namespace.apply(Manifests.cluster("demo", 3));
         // after the cluster: the operator deletes bundles of clusters that don't exist
         elsewhere.apply(STRANGERS_BUNDLE.replace("NAMESPACE", name));
         namespace.awaitReady("demo", 3);

@@ -55,7 +55,7 @@ class SharingIT {
         kubernetes.kubectl("label", "namespace", team.name(), guests.name(), TRUST + "=true", "sharing-test=yes");
         team.apply(Manifests.cluster("own", 1)
                 .replace("{name: own}", "{name: own, annotations: {groupmembership.io/paused: 'true'}}"));
-        platform.apply(Manifests.secureCluster(
+        platform.apply(Manifests.cluster(
                 "shared", 1, "allowedNamespaces: {from: Selector, selector: {matchLabels: {sharing-test: 'yes'}}}"));
         platform.awaitReady("shared", 1);
     }
@@ -246,7 +246,7 @@ class SharingIT {
     }
 
     private String createAsAdmin(String allowed) {
-        String cluster = Manifests.secureCluster("other", 1, "allowedNamespaces: " + allowed);
+        String cluster = Manifests.cluster("other", 1, "allowedNamespaces: " + allowed);
         return kubernetes.feedKubectl(cluster, "-n", platform.name(), "create", "-f", "-", ADMIN, DRY);
     }
 

@@ -132,7 +132,7 @@ class StandbyComparisonIT {
     @TestFactory
     List<DynamicTest> theServiceComesBackWithOneCopy() {
         SingletonWorkload.prepare(namespace);
-        namespace.apply(Manifests.secureCluster("demo", 1)).awaitReady("demo", 1);
+        namespace.apply(Manifests.cluster("demo", 1)).awaitReady("demo", 1);
         return ROWS.stream()
                 .filter(row -> row.name.matches(System.getProperty("gm.rows", ".*")))
                 .map(row -> DynamicTest.dynamicTest(row.name, rows.submit(() -> compare(row))::get))

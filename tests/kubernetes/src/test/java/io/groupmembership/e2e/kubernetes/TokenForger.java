@@ -11,7 +11,6 @@ import java.security.Signature;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * Signs tokens as the API server does, with its key: an API server makes none that is good for less than ten minutes.
@@ -23,7 +22,7 @@ final class TokenForger {
 
     /** Of a Kubernetes whose server's key can be read; a test is skipped where that is not ours. */
     TokenForger(Kubernetes kubernetes) throws GeneralSecurityException {
-        Assumptions.assumeTrue(kubernetes.pollsQuickly(), "where this Kubernetes has its keys is not known");
+        kubernetes.assumeOurImage();
         String pem = kubernetes.onServer("cat", "/etc/rancher/k3s/sa.key");
         byte[] encoded = Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z ]+-----", ""));
         key = KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(encoded));

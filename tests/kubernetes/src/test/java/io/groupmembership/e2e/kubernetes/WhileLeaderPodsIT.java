@@ -236,14 +236,14 @@ class WhileLeaderPodsIT {
     /** The launcher is paused too, so only the token protects from a late write. */
     @Test
     @Order(2)
-    void theStoreRefusesTheLateWriteOfAPausedPod() {
+    void theStoreRefusesTheLateWriteOfAPausedPod() throws Exception {
         Line before = awaitStandbys();
-        assertThat(putIfLeader(before.pod(), before.token())).matches("HTTP/1.1 20[01] .*");
+        assertThat(putIfLeader(before.token())).isIn(200, 201);
 
         failover("everything paused", pod -> tasks("pause", pod));
         tasks("resume", before.pod());
 
-        assertThat(putIfLeader(before.pod(), before.token())).startsWith("HTTP/1.1 409");
+        assertThat(putIfLeader(before.token())).isEqualTo(409);
         namespace.await(
                 "the late command has ended",
                 () -> log(before.pod()).contains("stopped " + before.pod() + " token " + before.token()));
@@ -387,16 +387,10 @@ class WhileLeaderPodsIT {
         }
     }
 
-    /** Writes a key from within a pod, and returns the status line. */
-    private String putIfLeader(String pod, long token) {
-        String request = "PUT /v1/namespaces/" + namespace.name() + "/groups/writers/if-leader/" + token
-                + "/kv/result HTTP/1.1\\r\\nHost: demo\\r\\nConnection: close\\r\\nContent-Type: application/octet-stream\\r\\nContent-Length: 1\\r\\n\\r\\nx";
-        // nc ends at the end of its input
-        String script = "mkfifo /dev/shm/done; (printf '" + request
-                + "'; cat /dev/shm/done) | nc demo 7700 | (head -n 1; : >/dev/shm/done); rm /dev/shm/done";
-        return namespace
-                .kubectl("exec", pod, "-c", APP, "--", "sh", "-c", script)
-                .strip();
+    /** Writes a key with a fencing token, and returns the status. */
+    private int putIfLeader(long token) throws IOException, InterruptedException {
+        String path = "/v1/namespaces/" + namespace.name() + "/groups/writers/if-leader/" + token + "/kv/result";
+        return namespace.nodes("demo").apis().getFirst().putText(path, "x").status();
     }
 
     // ---- other pods

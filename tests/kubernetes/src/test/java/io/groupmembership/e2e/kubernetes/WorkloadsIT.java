@@ -31,7 +31,7 @@ class WorkloadsIT {
 
     @BeforeAll
     void aCluster() {
-        namespace.apply(Manifests.secureCluster("demo", 1)).awaitReady("demo", 1);
+        namespace.apply(Manifests.cluster("demo", 1)).awaitReady("demo", 1);
     }
 
     @AfterEach
