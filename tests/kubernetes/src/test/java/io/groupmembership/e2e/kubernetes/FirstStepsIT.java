@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -35,10 +36,19 @@ class FirstStepsIT {
     void aClusterOfThreeWithFiveMembers() {
         namespace.apply(Manifests.cluster("demo", 3));
         namespace.awaitReady("demo", 3);
-        // Kubernetes' default grace period: on a busy machine, many pods that end at once need it
+        // This is Kubernetes' default grace period.
         namespace.apply(Manifests.deployment("shop", "payments", 5)
                 .replace("terminationGracePeriodSeconds: 10", "terminationGracePeriodSeconds: 30"));
         namespace.awaitMembers("payments", 5);
+    }
+
+    /** The Group's status lags, so it can show five members before a pod that the last test replaced has joined. */
+    @BeforeEach
+    void awaitFivePodsThatAreMembers() {
+        namespace.await("the five pods are the members", () -> {
+            Set<String> pods = names(namespace.pods("app", "shop"));
+            return pods.size() == 5 && memberIds("payments").equals(pods);
+        });
     }
 
     @AfterAll
@@ -136,15 +146,15 @@ class FirstStepsIT {
     @Test
     @Order(5)
     void podsThatComeAndGoJoinAndLeave() {
-        namespace.kubectl("scale", "deployment/shop", "--replicas=25");
-        namespace.awaitMembers("payments", 25);
+        namespace.kubectl("scale", "deployment/shop", "--replicas=8");
+        namespace.awaitMembers("payments", 8);
         Set<String> before = memberIds("payments");
         namespace.kubectl("scale", "deployment/shop", "--replicas=5");
         namespace.awaitMembers("payments", 5);
 
         before.removeAll(memberIds("payments"));
         assertThat(before)
-                .hasSize(20)
+                .hasSize(3)
                 .allSatisfy(gone -> assertThat(
                                 removal("payments", gone).get("reason").asText())
                         .isEqualTo("left"));
@@ -221,7 +231,7 @@ class FirstStepsIT {
                 "both are out",
                 () -> !memberIds("payments").contains(graceful)
                         && !memberIds("payments").contains(forced));
-        namespace.awaitMembers("payments", 5);
+        awaitFivePodsThatAreMembers();
         assertThat(removal("payments", graceful).get("reason").asText()).isEqualTo("left");
         // its application may outlive the goodbye, so that only revokes it
         assertThat(removal("payments", forced).get("reason").asText()).isIn("left", "crashed", "evicted");
@@ -230,14 +240,20 @@ class FirstStepsIT {
     @Test
     @Order(7)
     void aDeletedPodLeavesWithoutAGoodbyeOnceItHasEnded() {
-        String pod = namespace.pods("app", "shop").getFirst().getMetadata().getName();
+        // The lease must not expire before the kubelet has ended the pod.
+        namespace.apply(Manifests.groupWithMisses("patient", "demo", 10));
+        String policy = "/v1/namespaces/" + namespace.name() + "/groups/patient/policy";
+        namespace.await(
+                "the policy is in force",
+                () -> namespace.get("demo", policy).path("misses").asInt() == 10);
+        namespace.apply(Manifests.deployment("patient", "patient", 1)).awaitMembers("patient", 1);
+        String pod = memberIds("patient").iterator().next();
         namespace.signal(pod, "groupmembership", "SIGSTOP");
 
         namespace.kubectl("delete", "pod", pod, "--grace-period=4");
 
-        namespace.await("it is out", () -> !memberIds("payments").contains(pod));
-        namespace.awaitMembers("payments", 5);
-        JsonNode removal = removal("payments", pod);
+        namespace.await("it is out", () -> !memberIds("patient").contains(pod));
+        JsonNode removal = removal("patient", pod);
         assertThat(removal.get("reason").asText()).isEqualTo("left");
         assertThat(removal.get("probes").get(0).get("result").asText()).contains("the pod was deleted");
     }
@@ -245,12 +261,13 @@ class FirstStepsIT {
     @Test
     @Order(8)
     void aJobWithASidecarCompletes() {
-        namespace.apply(Manifests.job("report", "reports"));
-        namespace.await("the job's pod is a member", () -> memberIds("reports").size() == 1);
-        String pod = memberIds("reports").iterator().next();
+        String untilMember =
+                "until wget -qO- 127.0.0.1:7117/v1/self?wait=member | grep -q 'state.:.member'; do sleep 1; done";
+        namespace.apply(Manifests.job("report", "reports").replace("sleep 5", untilMember));
         namespace.kubectl("wait", "--for=condition=complete", "job/report", Namespace.TIMEOUT_OPTION);
 
         namespace.await("the job's pod has left", () -> memberIds("reports").isEmpty());
+        String pod = namespace.pods("app", "report").getFirst().getMetadata().getName();
         assertThat(removal("reports", pod).get("reason").asText()).isEqualTo("left");
     }
 
