@@ -16,7 +16,7 @@ import org.testcontainers.utility.DockerImageName;
 /** A further machine of a Kubernetes of the test's own, with the faults that machines have. */
 final class Machine implements StartedResources.Part {
     static final String SERVER = "server";
-    private static final String TOKEN = "/etc/rancher/k3s/token";
+    private static final String TOKEN = "/var/lib/rancher/k3s/server/token";
 
     private final String name;
     private final Network network;
