@@ -6,14 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The README's steps on Kubernetes. Unlike {@link FirstStepsIT}, it gets no second try: one fenced member is a fault. */
-@Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
+/** The README's steps on Kubernetes, with its own manifests. It uses no tool that K3s's own image lacks. */
+@Needs({"docker-or-cluster", "apt", "musl-or-image", "go-or-image"})
 class MissionIT {
     private final Namespace namespace = new Namespace("mission");
 
@@ -23,16 +28,32 @@ class MissionIT {
     }
 
     @Test
-    void labelledPodsJoinAndNobodyIsFencedWhileTheClusterScalesToFiveAndBack() {
-        namespace.apply(Manifests.cluster("demo", 3));
+    void labelledPodsJoinAndNobodyIsFencedWhileTheClusterScalesUpAndDownAndUpAgain() throws IOException {
+        namespace.apply(findInReadme("(?s)kubectl apply -f - <<EOF\n(.*?)\nEOF"));
         namespace.awaitReady("demo", 3);
-        namespace.apply(Manifests.deployment("shop", "payments", 5));
+        Path sample = Kubernetes.HOME.resolve(findInReadme("kubectl apply -f (\\S+\\.yaml)"));
+        namespace.apply(Files.readString(sample).replace("image: busybox:1", "image: APPLICATION_IMAGE"));
         namespace.awaitMembers("payments", 5);
         assertThat(namespace.kubectl("get", "groups")).containsPattern("payments +5 ");
         JsonNode before = namespace.view("demo", "payments");
 
         scaleCluster(5);
+        List<String> pvcs = pvcUids();
+        List<String> firstPeers = peerIds();
         scaleCluster(3);
+        assertThat(pvcUids()).as("the retained PVCs").hasSize(5).isEqualTo(pvcs);
+        List<String> remainingPeers = peerIds();
+        scaleCluster(5);
+
+        assertThat(pvcUids()).isEqualTo(pvcs);
+        assertThat(peerIds())
+                .filteredOn(firstPeers::contains)
+                .as("the two returning nodes are new peers")
+                .containsExactlyInAnyOrderElementsOf(remainingPeers);
+        namespace.await("events report both resets", () -> {
+            String events = namespace.kubectl("get", "events", "--field-selector=reason=Reset");
+            return events.contains("demo-3") && events.contains("demo-4");
+        });
 
         // a member that has lost its monitors would still have its old lease for a while
         Set<String> members = Set.copyOf(before.required("members").findValuesAsText("memberId"));
@@ -45,6 +66,25 @@ class MissionIT {
                 .allSatisfy(pod -> assertThat(namespace.kubectl("logs", pod, "-c", "groupmembership"))
                         .contains("member mission/payments/" + pod)
                         .doesNotContain("fenced"));
+    }
+
+    private static String findInReadme(String pattern) throws IOException {
+        Matcher matcher = Pattern.compile(pattern).matcher(Files.readString(Kubernetes.HOME.resolve("README.md")));
+        assertThat(matcher.find()).as("README.md contains %s", pattern).isTrue();
+        return matcher.group(1);
+    }
+
+    /** Leaves out the PVCs that are being deleted. */
+    private List<String> pvcUids() {
+        return namespace.client().persistentVolumeClaims().inNamespace(namespace.name()).list().getItems().stream()
+                .filter(pvc -> !pvc.isMarkedForDeletion())
+                .map(pvc -> pvc.getMetadata().getUid())
+                .sorted()
+                .toList();
+    }
+
+    private List<String> peerIds() {
+        return namespace.get("demo", "/v1/raft").required("peers").findValuesAsText("peerId");
     }
 
     private void scaleCluster(int nodes) {
