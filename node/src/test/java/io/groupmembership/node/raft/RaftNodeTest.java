@@ -270,7 +270,7 @@ class RaftNodeTest {
 
     @Test
     void aMinorityAnswersNeitherReadsNorWritesAndSaysSoInTime() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster = new TestCluster(directory, 3, TestCluster.SHORT_ELECTION_TIMEOUT).startAll()) {
             String leader = cluster.leader();
             await(cluster.node(leader).submit(join("before")));
             for (String nodeId : cluster.nodeIds()) {
@@ -334,7 +334,7 @@ class RaftNodeTest {
 
     @Test
     void moreRequestsThanTheQueueHoldsAreRefusedAtOnce() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3)) {
+        try (TestCluster cluster = new TestCluster(directory, 3, TestCluster.SHORT_ELECTION_TIMEOUT)) {
             // one of three: no leader, so nothing leaves the queue but the batches that wait for one
             RaftNode alone = cluster.start("node-1");
             List<CompletableFuture<Result>> results = new ArrayList<>();

@@ -56,7 +56,7 @@ class RaftOverTlsTest {
     }
 
     private TestCluster cluster() throws IOException {
-        return new TestCluster(directory, NODE_IDS.size(), Duration.ofMillis(300), nodeId -> {
+        return new TestCluster(directory, NODE_IDS.size(), nodeId -> {
             try {
                 return Optional.of(ReloadingTls.of(TlsFiles.in(files(nodeId))));
             } catch (TlsException e) {

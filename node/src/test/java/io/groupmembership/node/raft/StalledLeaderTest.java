@@ -27,7 +27,7 @@ class StalledLeaderTest {
     @Test
     void aLeaderWhoseStateMachineIsStuckGivesWayAndRecovers() throws Exception {
         CompletableFuture<Void> released = new CompletableFuture<>();
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster = new TestCluster(directory, 3, TestCluster.SHORT_ELECTION_TIMEOUT).startAll()) {
             RaftNode stuck = cluster.node(cluster.leader());
             RaftNode other = cluster.node(cluster.follower());
             stuck.addListener(new StateListener() {
@@ -52,7 +52,7 @@ class StalledLeaderTest {
 
     @Test
     void aNodeWhoseLeaderLoopIsStuckGivesWayAndIsNotElectedUntilTheLoopTurns() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster = new TestCluster(directory, 3, TestCluster.SHORT_ELECTION_TIMEOUT).startAll()) {
             RaftNode stuck = cluster.node(cluster.leader());
             stuck.recordLoopIteration(Subsystem.LEADER_LOOP, Duration.ZERO);
             awaitStall(stuck, Subsystem.LEADER_LOOP);

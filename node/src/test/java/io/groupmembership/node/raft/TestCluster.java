@@ -6,6 +6,7 @@ import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.raft.configuration.RaftAdministrator;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import io.groupmembership.protocol.tls.ReloadingTls;
@@ -30,27 +31,52 @@ import org.awaitility.Awaitility;
 public final class TestCluster implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** For tests that wait until a lost leader is noticed. On a busy machine, the leader may then change at any time. */
+    public static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(300);
+
+    /**
+     * The first election has a short timeout of its own. Heartbeats take half of this one, and must come more often than
+     * every 2 s, after which a follower counts as silent.
+     */
+    private static final Duration LONG_ELECTION_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration LONG_REQUEST_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration PRODUCTION_REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
     private final Path directory;
     private final Duration electionTimeout;
+    private final Duration requestTimeout;
     private final ClusterFile cluster;
     private final Function<String, Optional<ReloadingTls>> tls;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
     private final List<String> exits = new CopyOnWriteArrayList<>();
 
+    /** Creates a cluster that keeps its leader on a busy machine, and whose requests outlast an election. */
     public TestCluster(Path directory, int size) throws IOException {
-        this(directory, size, Duration.ofMillis(300));
+        this(directory, size, _ -> Optional.empty());
     }
 
+    /** Creates a cluster for a test of timeouts. Its requests time out as they do in production. */
     public TestCluster(Path directory, int size, Duration electionTimeout) throws IOException {
-        this(directory, size, electionTimeout, _ -> Optional.empty());
+        this(directory, size, electionTimeout, PRODUCTION_REQUEST_TIMEOUT, _ -> Optional.empty());
     }
 
     /** @param tls what a node talks over, by its id; empty: plain text */
-    TestCluster(Path directory, int size, Duration electionTimeout, Function<String, Optional<ReloadingTls>> tls)
+    TestCluster(Path directory, int size, Function<String, Optional<ReloadingTls>> tls) throws IOException {
+        this(directory, size, LONG_ELECTION_TIMEOUT, LONG_REQUEST_TIMEOUT, tls);
+    }
+
+    private TestCluster(
+            Path directory,
+            int size,
+            Duration electionTimeout,
+            Duration requestTimeout,
+            Function<String, Optional<ReloadingTls>> tls)
             throws IOException {
         this.tls = tls;
         this.directory = directory;
         this.electionTimeout = electionTimeout;
+        this.requestTimeout = requestTimeout;
         List<ClusterFile.Node> members = new ArrayList<>();
         String clusterId = UUID.randomUUID().toString();
         for (int i = 1; i <= size; i++) {
@@ -88,7 +114,7 @@ public final class TestCluster implements AutoCloseable {
         NodeIdentity identity = NodeIdentity.load(nodeId, directory.resolve("cluster.json"), directory.resolve(nodeId));
         RaftNode node = new RaftNode(
                 identity,
-                new Settings(nodeId, directory, electionTimeout, maxFormatLevel),
+                new Settings(nodeId, directory, electionTimeout, requestTimeout, maxFormatLevel),
                 tls.apply(nodeId),
                 (code, line) -> {
                     exits.add(nodeId + ": " + line);
@@ -174,6 +200,11 @@ public final class TestCluster implements AutoCloseable {
         return node(leader()).status().state().lastLogIndex();
     }
 
+    /** Returns an administrator that allows for the rare heartbeats of this cluster, and for a busy machine. */
+    public static RaftAdministrator administrator(RaftNode node) {
+        return new RaftAdministrator(node, TIMEOUT, TIMEOUT);
+    }
+
     public String follower() {
         String leader = leader();
         return nodes.keySet().stream()
@@ -196,10 +227,20 @@ public final class TestCluster implements AutoCloseable {
         if (directory == null) {
             throw new IllegalArgumentException(identity.dataDirectory() + " has no parent");
         }
-        return new Settings(identity.self().nodeId(), directory, Duration.ofMillis(300), maxFormatLevel);
+        return new Settings(
+                identity.self().nodeId(),
+                directory,
+                SHORT_ELECTION_TIMEOUT,
+                PRODUCTION_REQUEST_TIMEOUT,
+                maxFormatLevel);
     }
 
-    private record Settings(String nodeId, Path directory, Duration electionTimeout, OptionalInt maxFormatLevel)
+    private record Settings(
+            String nodeId,
+            Path directory,
+            Duration electionTimeout,
+            Duration requestTimeout,
+            OptionalInt maxFormatLevel)
             implements NodeSettings {
         @Override
         public Optional<Path> clusterFile() {
@@ -224,11 +265,6 @@ public final class TestCluster implements AutoCloseable {
         @Override
         public Path dataDir() {
             return directory.resolve(nodeId);
-        }
-
-        @Override
-        public Duration requestTimeout() {
-            return Duration.ofSeconds(3);
         }
 
         @Override

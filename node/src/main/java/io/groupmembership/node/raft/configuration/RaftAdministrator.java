@@ -42,12 +42,20 @@ public final class RaftAdministrator implements RaftAdministration {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftNode raft;
+    private final Duration maxSilence;
+    private final Duration transferTimeout;
 
     /** Whether a change is in progress. Ratis does not know this between two steps. */
     private final AtomicBoolean changing = new AtomicBoolean();
 
     public RaftAdministrator(RaftNode raft) {
+        this(raft, MAX_SILENCE, TRANSFER_TIMEOUT);
+    }
+
+    public RaftAdministrator(RaftNode raft, Duration maxSilence, Duration transferTimeout) {
         this.raft = raft;
+        this.maxSilence = maxSilence;
+        this.transferTimeout = transferTimeout;
     }
 
     @Override
@@ -145,7 +153,7 @@ public final class RaftAdministrator implements RaftAdministration {
         for (RaftState.Peer peer : current.peers()) {
             DivisionStatus.Follower follower = followers.get(RaftPeers.nodeId(RaftPeerId.valueOf(peer.peerId())));
             if (follower != null
-                    && follower.silence().compareTo(MAX_SILENCE) < 0
+                    && follower.silence().compareTo(maxSilence) < 0
                     && follower.missingEntries() < MAX_LAG_ENTRIES) {
                 healthyPeers.add(peer.peerId());
             }
@@ -165,7 +173,7 @@ public final class RaftAdministrator implements RaftAdministration {
                 return CompletableFuture.completedFuture(null);
             }
             return call(
-                    () -> LeadershipTransfer.transferTo(target, server, division, TRANSFER_TIMEOUT), TRANSFER_TIMEOUT);
+                    () -> LeadershipTransfer.transferTo(target, server, division, transferTimeout), transferTimeout);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.configuration;
 
+import static io.groupmembership.node.raft.TestCluster.administrator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -45,13 +45,10 @@ class RaftAdministratorTest {
     void leadershipMovesToTheNodeThatWasNamed() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             String target = cluster.follower();
-            // one that another election overtakes is refused, and may be asked for again
-            await().atMost(TestCluster.TIMEOUT)
-                    .ignoreException(ExecutionException.class)
-                    .until(() -> {
-                        get(new RaftAdministrator(cluster.node(cluster.leader())).transferLeadership(target));
-                        return true;
-                    });
+            await().until(() -> cluster.node(target).status().ready());
+
+            get(administrator(cluster.node(cluster.leader())).transferLeadership(target));
+
             await().atMost(TestCluster.TIMEOUT).until(() -> cluster.leader().equals(target));
         }
     }
@@ -63,7 +60,7 @@ class RaftAdministratorTest {
             RaftNode follower = cluster.node(cluster.follower());
             await().atMost(TestCluster.TIMEOUT)
                     .until(() -> follower.status().leaderNodeId().isPresent());
-            assertThatThrownBy(() -> get(new RaftAdministrator(follower).transferLeadership(leader)))
+            assertThatThrownBy(() -> get(administrator(follower).transferLeadership(leader)))
                     .cause()
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining(leader + " leads");
@@ -74,7 +71,7 @@ class RaftAdministratorTest {
     void aPeerIsRemovedByAChangeThatNamesTheConfigurationItMeans() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             RaftNode leader = cluster.node(cluster.leader());
-            RaftAdministrator administrator = new RaftAdministrator(leader);
+            RaftAdministrator administrator = administrator(leader);
             await().atMost(TestCluster.TIMEOUT)
                     .until(() -> leader.knownFollowers().size() == 2);
             List<RaftState.Peer> three = leader.status().state().peers();
@@ -112,7 +109,7 @@ class RaftAdministratorTest {
                                     .limit(2))
                     .toList();
 
-            RaftState after = get(new RaftAdministrator(leader).changeConfiguration(Optional.of(ids(five)), three));
+            RaftState after = get(administrator(leader).changeConfiguration(Optional.of(ids(five)), three));
 
             assertThat(ids(after.peers())).containsExactlyInAnyOrderElementsOf(ids(three));
             assertThat(configurations(leader)).endsWith("5 to 4", "4", "4 to 3", "3");
@@ -175,8 +172,10 @@ class RaftAdministratorTest {
 
     @Test
     void aRiseThatWasAllowedBeforeAnOlderPeerCameRefusesThatPeer() throws Exception {
-        try (TestCluster cluster =
-                        new TestCluster(directory, 1).foundAtFirstLevel().startAll();
+        // The refusal comes after two request timeouts.
+        try (TestCluster cluster = new TestCluster(directory, 1, TestCluster.SHORT_ELECTION_TIMEOUT)
+                        .foundAtFirstLevel()
+                        .startAll();
                 StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
             RaftNode leader = cluster.node(cluster.leader());
             CompletableFuture<RaftState> adding = add(leader, older);
@@ -199,7 +198,7 @@ class RaftAdministratorTest {
     private static CompletableFuture<RaftState> add(RaftNode leader, StuckPeer added) {
         List<RaftState.Peer> peers = new ArrayList<>(leader.status().state().peers());
         peers.add(added.peer());
-        return new RaftAdministrator(leader).changeConfiguration(Optional.empty(), peers);
+        return administrator(leader).changeConfiguration(Optional.empty(), peers);
     }
 
     private static CompletableFuture<Result> raise(RaftNode node, FormatLevel level) {
@@ -216,7 +215,7 @@ class RaftAdministratorTest {
 
             // two administrators, so that it is Ratis that knows of the first change
             List<CompletableFuture<RaftState>> changes = Stream.generate(
-                            () -> new RaftAdministrator(leader).changeConfiguration(Optional.of(ids(one)), two))
+                            () -> administrator(leader).changeConfiguration(Optional.of(ids(one)), two))
                     .limit(2)
                     .toList();
 

@@ -32,7 +32,7 @@ class UnknownCandidatePatchTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        cluster = new TestCluster(directory, 2).startAll();
+        cluster = new TestCluster(directory, 2, TestCluster.SHORT_ELECTION_TIMEOUT).startAll();
         await().atMost(TestCluster.TIMEOUT)
                 .until(() -> cluster.node("node-1").status().ready());
     }
