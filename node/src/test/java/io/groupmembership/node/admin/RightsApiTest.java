@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Test;
  */
 @QuarkusTest
 @TestProfile(KubernetesNode.class)
-@Tag("slow")
+@Tag("essential")
 class RightsApiTest {
     private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
     private static final String GROUP = "/v1/namespaces/shop/groups/rights";

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a member's heartbeat key can do while the API server is away, and that it does nothing otherwise. */
 @QuarkusTest
 @TestProfile(KubernetesNode.class)
-@Tag("slow")
+@Tag("essential")
 class OutageApiTest {
     private static final int HANGS = 0;
     private static final int WORKS = 200;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A pod is itself, and nobody else. */
 @QuarkusTest
 @TestProfile(KubernetesNode.class)
-@Tag("slow")
+@Tag("essential")
 class PodAccessApiTest {
     private static final String SHOP = "/v1/namespaces/shop/groups/";
 

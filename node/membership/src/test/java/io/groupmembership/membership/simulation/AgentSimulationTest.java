@@ -2,9 +2,11 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shipped agent keeps all properties with pods, seats, checks, commands and shards in one group. */
+@Tag("slow")
 class AgentSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 50;

@@ -2,9 +2,11 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** People and priorities move the lead, and all properties still hold. */
+@Tag("slow")
 class ChoiceSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 100;

@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idle members do without a stream, and miss nothing. A scenario with a mutation must fail with it. */
+@Tag("slow")
 class IdleSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 20;

@@ -2,11 +2,13 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** While faults last, an able member does the work, and nothing stops work without need. */
+@Tag("slow")
 class LivenessSimulationTest {
     /** {@link LongSimulationTest} has more. */
     static final int QUICK_SEEDS = 20;
