@@ -83,12 +83,16 @@
     <flatten-plugin.version>1.7.3</flatten-plugin.version>
     <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
 
-    <!-- only for tests on processes: gm test sets it, and accepts a second try only from a class with @SecondTry -->
-    <test.second-tries>0</test.second-tries>
     <!-- ./gm builds without it: another JDK may warn of more than the one that was developed with -->
     <compiler.failOnWarning>true</compiler.failOnWarning>
     <!-- more than half of the time that the compiler takes: ./gm builds without them -->
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=io.groupmembership -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EnumOrdinal:OFF -Xep:StringConcatToTextBlock:OFF</compiler.checks>
+
+    <!-- The tags of the classes named *Test and *IT that run. These are for gm test; the profiles select the other tiers. -->
+    <groups>!(slow | long)</groups>
+    <it.groups>essential</it.groups>
+    <!-- true: neither images nor the archive -->
+    <image.skip>true</image.skip>
 
     <!-- tests that start processes: only in tests/ and deploy/ -->
     <argLine></argLine>
@@ -96,6 +100,8 @@
     <!-- gm test sets these from the machine -->
     <test.cores>2</test.cores>
     <test.twice-the-cores>4</test.twice-the-cores>
+    <!-- how many classes named *IT run at a time: their processes have real timers, so each class gets two cores -->
+    <test.half-the-cores>1</test.half-the-cores>
     <!-- how many processes run a module's tests: more if they wait more than they compute -->
     <test.forks>1</test.forks>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xshare:auto ${test.jvm.speed}</test.jvm.arguments>
@@ -191,7 +197,16 @@
           <configuration>
             <argLine>@{argLine} ${test.jvm.arguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <rerunFailingTestsCount>${test.second-tries}</rerunFailingTestsCount>
+            <groups>${it.groups}</groups>
+            <systemPropertyVariables>
+              <test.isolation-file>${maven.multiModuleProjectDirectory}/target/test-isolation</test.isolation-file>
+              <test.parallel-classes>${test.half-the-cores}</test.parallel-classes>
+            </systemPropertyVariables>
+            <environmentVariables>
+              <!-- tests may call gm, which must then use the output of this build -->
+              <GM_NO_BUILD>1</GM_NO_BUILD>
+              <GM_MAVEN>${maven.home}/bin/mvn</GM_MAVEN>
+            </environmentVariables>
           </configuration>
           <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
         </plugin>
@@ -306,4 +321,53 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The tiers of the tests; choose one. A *Test without a tag is fast, and an *IT without a tag is slow. -->
+    <profile>
+      <id>fast</id>
+      <properties><groups>!(essential | slow | long)</groups><skipITs>true</skipITs></properties>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <properties><it.groups>lint</it.groups><quarkus.build.skip>true</quarkus.build.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>slow</id>
+      <properties><groups>slow</groups><it.groups>!(essential | lint | long)</it.groups><image.skip>false</image.skip></properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties><groups>long</groups><it.groups>long</it.groups><image.skip>false</image.skip></properties>
+    </profile>
+    <profile>
+      <id>all</id>
+      <properties><groups/><it.groups/><image.skip>false</image.skip></properties>
+    </profile>
+
+    <!-- A class that is named runs, whatever its tier. -->
+    <profile>
+      <id>named-unit-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><groups/></properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><it.groups/></properties>
+    </profile>
+
+    <profile>
+      <id>images</id>
+      <properties><image.skip>false</image.skip></properties>
+    </profile>
+  </profiles>
 </project>

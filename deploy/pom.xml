@@ -12,8 +12,6 @@
     <image.source/>
     <!-- false: no AOT caches, so no training -->
     <image.cache>true</image.cache>
-    <!-- true: no images at all -->
-    <image.skip>false</image.skip>
     <!-- earlier releases pushed with this; any other value is refused -->
     <image.registry>none</image.registry>
   </properties>

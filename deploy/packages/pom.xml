@@ -7,8 +7,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- true: no images, and so nothing to pack -->
-    <image.skip>false</image.skip>
   </properties>
   <dependencies>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

@@ -5,8 +5,8 @@
   <artifactId>groupmembership-e2e-kubernetes</artifactId>
   <name>tests/kubernetes</name>
   <properties>
-    <!-- classes that run side by side, each process on a Kubernetes of its own; on two cores, three at a time take longer -->
-    <it.forks>${test.cores}</it.forks>
+    <!-- classes that run side by side, each process on a Kubernetes of its own -->
+    <it.forks>${test.half-the-cores}</it.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-e2e-client</artifactId><scope>test</scope></dependency>

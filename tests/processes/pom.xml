@@ -5,8 +5,8 @@
   <artifactId>groupmembership-e2e</artifactId>
   <name>tests/processes</name>
   <properties>
-    <!-- classes that run side by side: they wait for half of their time -->
-    <it.forks>${test.cores}</it.forks>
+    <it.forks>${test.half-the-cores}</it.forks>
+    <caches.skip>${skipITs}</caches.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-e2e-client</artifactId><scope>test</scope></dependency>
@@ -49,7 +49,7 @@
             <!-- the nodes and agents of the tests start hundreds of times -->
             <id>fast-starts</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${skipITs}</skip>
+              <skip>${caches.skip}</skip>
               <executable>${project.basedir}/../../gm</executable>
               <arguments><argument>caches</argument></arguments>
               <environmentVariables><GM_JAVA_HOME>${java.home}</GM_JAVA_HOME></environmentVariables>
@@ -74,4 +74,20 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <properties><caches.skip>true</caches.skip></properties>
+    </profile>
+    <profile>
+      <!-- for a parallel build: these tests wait for the unit tests, the images and the archive, which would starve them -->
+      <id>processes-last</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.groupmembership</groupId><artifactId>groupmembership-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

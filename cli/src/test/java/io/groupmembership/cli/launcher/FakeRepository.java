@@ -42,7 +42,7 @@ abstract class FakeRepository {
             "uname",
             "wc",
             "xargs");
-    private static final String TOOLS_TABLE = "tests/support/src/main/resources/tools.txt";
+    static final String TOOLS_TABLE = "tests/support/src/main/resources/tools.txt";
     static final String CLI_JAR = "cli/target/groupmembership-cli.jar";
     static final String BENCH_JAR = "cli/bench/target/groupmembership-bench.jar";
     static final String AGENT_JAR = "sidecar/target/groupmembership-sidecar.jar";
@@ -95,7 +95,7 @@ abstract class FakeRepository {
         environment.put("GM_JAVA_HOME", jdk.toString());
     }
 
-    private void copy(String file) throws IOException {
+    void copy(String file) throws IOException {
         Files.createDirectories(home.resolve(file).getParent());
         Files.copy(Path.of("..", file), home.resolve(file));
     }

@@ -52,7 +52,29 @@ final class TestCommandTest extends FakeRepository {
         assertThat(unknown.err()).contains("error: no test ran: is there a module or test class named NoSuchTest?");
     }
 
-    /** Surefire writes these totals for a class whose failed test is in a nested class, and Maven exits with 0. */
+    @Test
+    void aFailureOfMavenCountsEvenIfAllTestsPassed() throws Exception {
+        assertThat(lastBuild("test")).doesNotContain("failure.ignore");
+        program(bin.resolve("mvn"), maven("3.9.9", reports(ALL_PASS) + "exit 7"));
+
+        Run run = gm("test");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("Maven exited with status 7");
+    }
+
+    @Test
+    void aSkippedTestIsAFailureInCi() throws Exception {
+        environment.put("CI", "true");
+        program(bin.resolve("mvn"), maven("3.9.9", reports("Tests run: 5, Failures: 0, Errors: 0, Skipped: 1")));
+
+        Run run = gm("test");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("tests were skipped");
+    }
+
+    /** Surefire writes these totals if the failed test is in a nested class. This Maven ignores failures. */
     @Test
     void aFailureCountsEvenIfTheReportsTotalsLeaveItOut() throws Exception {
         String report =
@@ -111,15 +133,41 @@ final class TestCommandTest extends FakeRepository {
     }
 
     @Test
-    void theDefaultTheRestAndTheLongClassesTogetherRunEachClassOnce() throws Exception {
+    void aWholeTierIsLeftToMavensProfile() throws Exception {
+        oneClassOfEachTier();
+        testClass("node", "StyleIT", tag("lint"));
+
+        assertThat(lastBuild("test")).startsWith("-B -ntp verify -T ");
+        for (String tier : List.of("fast", "lint", "slow", "all")) {
+            assertThat(lastBuild("test", "--" + tier))
+                    .contains(" -P" + tier + " ")
+                    .doesNotContain("test=");
+        }
+        assertThat(classesOf("test", "--rest")).containsExactly("ServerTest", "ProcessIT", "StyleIT");
+    }
+
+    @Test
+    void allToolsAreInstalledEvenIfNoClassNamesThem() throws Exception {
+        Files.writeString(
+                home.resolve(TOOLS_TABLE), "# tools\nabsent a,b false\npresent c true\ndocker engine false\n");
+        aptGet("echo \"$@\" >" + home + "/installed");
+
+        Run run = gm("test", "--tools", "--yes");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(home.resolve("installed")).content().contains(" a b").doesNotContain(" c");
+        assertThat(run.err()).doesNotContain("start a Docker engine");
+    }
+
+    @Test
+    void theTiersCombineWithPartsModulesAndNames() throws Exception {
         oneClassOfEachTier();
 
-        assertThat(classesOf("test")).containsExactly("UnitTest", "GuaranteeIT");
         assertThat(classesOf("test", "--rest")).containsExactly("ServerTest", "ProcessIT");
         assertThat(classesOf("test", "--rest", "--long", "1/1")).containsExactly("ServerTest", "HourIT", "ProcessIT");
-        assertThat(classesOf("test", "--fast")).containsExactly("UnitTest");
+        assertThat(classesOf("test", "--fast", "*Test")).containsExactly("UnitTest");
         assertThat(classesOf("test", "node")).containsExactly("ServerTest", "GuaranteeIT", "ProcessIT");
-        assertThat(classesOf("test", "--all")).hasSize(5).doesNotContain("DaySoak");
+        assertThat(classesOf("test", "--all", "node")).hasSize(4).doesNotContain("DaySoak");
         assertThat(classesOf("test", "--all", "DaySoak")).containsExactly("DaySoak");
     }
 
@@ -127,7 +175,9 @@ final class TestCommandTest extends FakeRepository {
     void theDefaultLeavesOutLintersAndImagesAndSaysHowToRunTheRest() throws Exception {
         oneClassOfEachTier();
 
-        assertThat(lastBuild("test")).contains("-Dspotless.check.skip", "-Dcompiler.checks=", "-Dimage.skip");
+        assertThat(lastBuild("test"))
+                .contains("-Dspotless.check.skip", "-Dcompiler.checks=")
+                .doesNotContain("-Pimages");
         assertThat(gm("test").out()).containsSubsequence("passed", "left out", "--rest", "2 classes", "--long 1/1");
         assertThat(lastBuild("test", "--rest")).doesNotContain("-Dspotless", "-Dcompiler", "-Djapicmp");
     }
@@ -184,7 +234,7 @@ final class TestCommandTest extends FakeRepository {
 
         aptGet("echo >" + bin + "/chromium; chmod +x " + bin + "/chromium");
         assertThat(classesOf("test")).containsExactly("UnitTest");
-        assertThat(classesOf("test", "--yes")).containsExactly("BrowserTest", "UnitTest");
+        assertThat(classesOf("test", "--yes", "cli")).containsExactly("BrowserTest", "UnitTest");
     }
 
     @Test
@@ -229,7 +279,7 @@ final class TestCommandTest extends FakeRepository {
         Files.createDirectories(home.resolve("node/membership/src/test"));
         program(bin.resolve("mvn"), maven("3.9.9", reports(ALL_PASS)));
 
-        for (String name : List.of("FleetFaultsIT", "ChaosIT", "GapIT", "ShardsIT", "ShardsSoak")) {
+        for (String name : List.of("FleetFaultsIT", "LongChaosIT", "GapIT", "ShardsIT", "ShardsSoak")) {
             testClass("node", name, "");
         }
 
@@ -237,7 +287,7 @@ final class TestCommandTest extends FakeRepository {
 
         assertThat(soak.exitCode()).as(soak.err()).isZero();
         assertThat(Files.readString(home.resolve("mvn.log")))
-                .contains("-Dgm.soak=true", "-Dit.test=io/FleetFaultsIT", "-Dit.test=io/ChaosIT", "-Dgm.minutes=7");
+                .contains("-Dgm.soak=true", "-Dit.test=io/FleetFaultsIT", "-Dit.test=io/LongChaosIT", "-Dgm.minutes=7");
         assertThat(soak.out()).contains("3 passed, 0 failed, 0 skipped").contains("--minutes 7");
         assertThat(gm("soak", "simulator").out()).doesNotContain("passed").contains("--minutes 60");
         assertThat(gm("soak", "gaps").exitCode()).isZero();
@@ -263,7 +313,7 @@ final class TestCommandTest extends FakeRepository {
                 printf 'io.groupmembership.cli.SlowTest\\t2000\\t1000\\n' >cli/target/class-times
                 echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in io.UnitTest'
                 echo '[INFO] %s'
-                for class in $(grep -o 'io/[A-Za-z]*' <<<"$*"); do
+                for class in $(find . -name '*.java' | grep -o 'io/[A-Za-z]*'); do
                   touch cli/target/surefire-reports/TEST-io.${class#io/}.xml
                 done
                 """.formatted(counts);

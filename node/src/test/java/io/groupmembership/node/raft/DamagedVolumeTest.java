@@ -80,8 +80,6 @@ class DamagedVolumeTest {
     static void make() throws Exception {
         // a leader that was paused for longer steps down, and its next term begins another segment
         cluster = new TestCluster(directory, 1, Duration.ofSeconds(2));
-        // a second try runs this again in the same JVM
-        keys = 0;
         Path data = directory.resolve(NODE);
         write(130);
         cluster.stop(NODE);

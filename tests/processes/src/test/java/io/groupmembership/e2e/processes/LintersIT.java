@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packages for Python and Go, and their probes, are formatted, and pass the linters and the type checks. */
 @Needs({"go", "python-tools"})
+@Tag("lint")
 class LintersIT {
     @Test
     void ruffAndMypyFindNothing(@TempDir Path cache) throws Exception {

@@ -17,11 +17,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ShellCheck has no warning about any script. Those that are only sourced are checked as a part of their users. */
 @Needs("shellcheck")
+@Tag("lint")
 class ScriptsIT {
     private static final Pattern SHELL = Pattern.compile("#!.*\\b(ba)?sh\\b.*");
 

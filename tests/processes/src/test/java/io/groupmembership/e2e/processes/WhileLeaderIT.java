@@ -120,7 +120,7 @@ class WhileLeaderIT {
         return trials;
     }
 
-    /** A second try waits only for the trials that have failed, but starts all. */
+    /** All trials start, even if only some are selected and awaited. */
     @AfterEach
     void endTrials() throws InterruptedException {
         threads.forEach(Thread::interrupt);
