@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.sidecar.member.AgentStateDriver;
 import io.groupmembership.sidecar.member.LockedAgentState;
@@ -12,11 +12,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** By the real clock. */
 class LeaseTimerTest {
-    private final BootClock clock = BootClock.system();
+    private static final long FIRST_END_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final LeaseClock clock = new SkippingClock();
     private final CompletableFuture<Long> fencedNanos = new CompletableFuture<>();
     private final LockedAgentState state = new TestSettings().state(clock, this::take, _ -> {});
+
+    /** Skips each sleep of the timer. The lease is extended during the first one. */
+    private final class SkippingClock implements LeaseClock {
+        private volatile long nowNanos = TimeUnit.SECONDS.toNanos(5);
+
+        @Override
+        public long nanos() {
+            return nowNanos;
+        }
+
+        @Override
+        public void sleepUntil(long endNanos) {
+            if (endNanos == FIRST_END_NANOS) {
+                AgentStateDriver.confirmed(state, 17, END_NANOS, DatagramPath.UDP);
+            }
+            nowNanos = endNanos;
+        }
+    }
 
     private void take(String line) {
         if (line.startsWith("fenced")) {
@@ -28,12 +48,9 @@ class LeaseTimerTest {
     void theEndOfAnExtendedLeaseIsNoticedAtOnceAndNotBefore() throws Exception {
         try (WorkerThread _ = state.startLeaseTimer()) {
             AgentStateDriver.member(state, 17, 3, "a");
-            long firstEnd = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(200);
-            long end = firstEnd + TimeUnit.MILLISECONDS.toNanos(200);
-            AgentStateDriver.confirmed(state, 17, firstEnd, DatagramPath.UDP);
-            AgentStateDriver.confirmed(state, 17, end, DatagramPath.UDP);
-            long lateNanos = fencedNanos.get(10, TimeUnit.SECONDS) - end;
-            assertThat(lateNanos).isBetween(0L, TimeUnit.SECONDS.toNanos(1));
+            AgentStateDriver.confirmed(state, 17, FIRST_END_NANOS, DatagramPath.UDP);
+
+            assertThat(fencedNanos.get(1, TimeUnit.MINUTES)).isEqualTo(END_NANOS);
         }
     }
 }

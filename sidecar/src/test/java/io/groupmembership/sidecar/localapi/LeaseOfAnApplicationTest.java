@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.protocol.client.Lease;
+import io.groupmembership.protocol.client.TestLeases;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.FakeNode;
+import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.member.AgentStateDriver;
 import io.groupmembership.sidecar.member.LockedAgentState;
@@ -20,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -32,14 +35,17 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What an application believes, beside a real local API and by the real clock. */
+/** What an application believes, beside a real local API and by a clock that only the test moves. */
 @EnabledOnOs(OS.LINUX)
 class LeaseOfAnApplicationTest {
+    private static final Duration TERM = Duration.ofMinutes(1);
+
+    private final ManualClock clock = new ManualClock();
+
     /** Whether the agent's time is before the start of this process. */
     private volatile boolean isEarly;
 
-    private final LockedAgentState state =
-            new TestSettings().state(() -> isEarly ? 1 : BootClock.system().nanos());
+    private final LockedAgentState state = new TestSettings().state(() -> isEarly ? 1 : clock.nanos());
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private FakeNode node;
     private LocalApi api;
@@ -47,6 +53,8 @@ class LeaseOfAnApplicationTest {
 
     @BeforeEach
     void open(TestInfo test) throws IOException {
+        // The agent compares its time with the real start of this process.
+        clock.advance(Duration.ofNanos(BootClock.system().nanos()));
         // This must precede the lease's request, because only the agent of a pod reads the start time in it.
         TestSettings.of(state).isPod = test.getDisplayName().startsWith("inAPod");
         node = new FakeNode();
@@ -56,7 +64,7 @@ class LeaseOfAnApplicationTest {
                 new MemberPaths("default", "payments", "a"),
                 new NodeList(List.of(node.address()), new Random(1)),
                 false);
-        lease = Lease.of(agent());
+        lease = TestLeases.of(agent(), clock, Optional.empty());
     }
 
     private URI agent() {
@@ -70,26 +78,27 @@ class LeaseOfAnApplicationTest {
         node.close();
     }
 
-    private void confirm(Duration term) {
-        AgentStateDriver.confirmed(state, 17, BootClock.system().nanos() + term.toNanos(), DatagramPath.UDP);
+    private void confirm() {
+        AgentStateDriver.confirmed(state, 17, clock.nanos() + TERM.toNanos(), DatagramPath.UDP);
     }
 
     @Test
     void itIsValidAsLongAsTheAgentSaysAndNoLongerThoughTheAgentIsGone() {
         assertThat(lease.isValid()).isFalse();
         AgentStateDriver.member(state, 17, 3, "a");
-        confirm(Duration.ofSeconds(3));
+        confirm();
         await().until(lease::isValid);
         assertThat(lease.incarnation()).contains(17L);
 
         api.close();
+        // The library ends the lease slightly early, because it allows for an imprecise clock.
+        Duration margin = Duration.ofMillis(20);
+        clock.advance(TERM.minus(margin));
 
         assertThat(lease.isValid())
                 .as("an agent that is gone takes nothing back")
                 .isTrue();
-        // the library may end it slightly sooner, because it allows for the time that the agent's answer took
-        await().pollInterval(Duration.ofMillis(1))
-                .until(() -> state.apply(agent -> agent.member().leaseEnd().isEmpty()));
+        clock.advance(margin);
         assertThat(lease.isValid()).isFalse();
         assertThat(lease.incarnation()).isEmpty();
     }
@@ -103,7 +112,7 @@ class LeaseOfAnApplicationTest {
             isEarly = false;
             return agent.snapshot().instance();
         });
-        confirm(Duration.ofSeconds(60));
+        confirm();
         await().until(() -> !state.snapshot().instance().equals(instance));
         assertThat(lease.isValid()).isFalse();
 
@@ -118,17 +127,18 @@ class LeaseOfAnApplicationTest {
     @Test
     void aFreshConfirmationIsHeardOf() {
         AgentStateDriver.member(state, 17, 3, "a");
-        confirm(Duration.ofMillis(1_500));
+        confirm();
         await().until(lease::isValid);
-        await().until(() -> !lease.isValid());
-        confirm(Duration.ofSeconds(60));
+        clock.advance(TERM);
+        assertThat(lease.isValid()).isFalse();
+        confirm();
         await().until(lease::isValid);
     }
 
     @Test
     void aRemovedMemberHasNoLease() {
         AgentStateDriver.member(state, 17, 3, "a");
-        confirm(Duration.ofSeconds(60));
+        confirm();
         await().until(lease::isValid);
         AgentStateDriver.removed(state);
         await().until(() -> !lease.isValid());
@@ -137,7 +147,7 @@ class LeaseOfAnApplicationTest {
     @Test
     void aLeaseThatIsClosedStaysInvalid() {
         AgentStateDriver.member(state, 17, 3, "a");
-        confirm(Duration.ofSeconds(60));
+        confirm();
         await().until(lease::isValid);
         lease.close();
         assertThat(lease.isValid()).isFalse();
@@ -145,15 +155,13 @@ class LeaseOfAnApplicationTest {
     }
 
     /** Replaces the lease with one that has callbacks, and lets the member lead. */
-    private void leadWithCallbacks(Duration term, LongConsumer onLoss) {
+    private void leadWithCallbacks(LongConsumer onLoss) {
         // if the first lease's request reached the agent after its closing, it would get a promise that nobody returns
         AgentStateDriver.member(state, 17, 3, "b");
-        confirm(Duration.ofMinutes(1));
+        confirm();
         await().until(lease::isValid);
         lease.close();
-        // The new lease must never hear of that minute, which may be longer than the term.
-        confirm(term);
-        lease = Lease.of(agent(), new Lease.Listener() {
+        Lease.Listener listener = new Lease.Listener() {
             @Override
             public void gained(long token) {
                 calls.add("gained " + token + " " + lease.leadership());
@@ -164,15 +172,16 @@ class LeaseOfAnApplicationTest {
                 calls.add("lost " + token + " " + lease.leadership());
                 onLoss.accept(token);
             }
-        });
-        lead(term);
+        };
+        lease = TestLeases.of(agent(), clock, Optional.of(listener));
+        lead();
         // The lease shows the lead just before it calls the listener.
         await().until(() -> !calls.isEmpty());
     }
 
-    private void lead(Duration term) {
+    private void lead() {
         AgentStateDriver.member(state, 17, 3, "a");
-        confirm(term);
+        confirm();
         await().until(() -> lease.leadership().isPresent());
     }
 
@@ -187,7 +196,7 @@ class LeaseOfAnApplicationTest {
     @Test
     void aDrainIsAcknowledgedOnlyAfterTheCallbackHasReturned() {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        leadWithCallbacks(Duration.ofMinutes(10), _ -> stopped.join());
+        leadWithCallbacks(_ -> stopped.join());
 
         AgentStateDriver.drained(state, 17);
         await().until(() -> calls.size() == 2);
@@ -201,7 +210,7 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void aCallbackThatFailsAcknowledgesNothing() {
-        leadWithCallbacks(Duration.ofMinutes(10), _ -> {
+        leadWithCallbacks(_ -> {
             throw new IllegalStateException("expected by the test");
         });
 
@@ -214,7 +223,7 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void withoutACallbackOnlyClosingGivesThePromiseBack() {
-        lead(Duration.ofMinutes(10));
+        lead();
 
         AgentStateDriver.drained(state, 17);
         await().until(() -> lease.leadership().isEmpty());
@@ -226,7 +235,7 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void closingCallsTheCallbackAndGivesThePromiseBack() {
-        leadWithCallbacks(Duration.ofMinutes(10), _ -> {});
+        leadWithCallbacks(_ -> {});
 
         lease.close();
         AgentStateDriver.drained(state, 17);
@@ -237,16 +246,17 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void theCallbackIsCalledAtTheEndOfTheLeaseThoughTheAgentIsGone() {
-        leadWithCallbacks(Duration.ofSeconds(3), _ -> {});
+        leadWithCallbacks(_ -> {});
 
         api.close();
+        clock.advance(TERM);
 
         await().until(() -> calls.contains("lost 17 Optional.empty"));
     }
 
     @Test
     void drainingEndsTheLeadAtOnceAndThePromiseStillRunsOut() throws IOException {
-        lead(Duration.ofMinutes(10));
+        lead();
 
         lease.drain();
 
@@ -261,7 +271,7 @@ class LeaseOfAnApplicationTest {
 
     @Test
     void aDrainThatFailsSaysWhyAndChangesNothing() {
-        lead(Duration.ofMinutes(10));
+        lead();
         node.close();
 
         assertThatThrownBy(lease::drain).isInstanceOf(IOException.class).hasMessageContaining("no node can answer");

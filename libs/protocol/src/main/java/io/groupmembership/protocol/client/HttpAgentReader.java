@@ -1,6 +1,7 @@
 package io.groupmembership.protocol.client;
 
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.clock.LeaseClock;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,14 +29,21 @@ final class HttpAgentReader implements AgentReader {
     private static final String SHARDS = "/v1/shards?";
 
     private final URI agent;
-    private final BootClock clock = BootClock.system();
+    private final LeaseClock clock;
+    private final int shortTimeoutMillis;
     private final ClockOffset offset = new ClockOffset();
     private final String reader = "reader=" + UUID.randomUUID();
     private final String started =
             ProcessStart.ofContainer().map(nanos -> "&started=" + nanos).orElse("");
 
     HttpAgentReader(URI agent) {
+        this(agent, BootClock.system(), TIMEOUT_MILLIS);
+    }
+
+    HttpAgentReader(URI agent, LeaseClock clock, int shortTimeoutMillis) {
         this.agent = agent;
+        this.clock = clock;
+        this.shortTimeoutMillis = shortTimeoutMillis;
     }
 
     /** An older agent ignores the parameters that it does not know, and answers once. */
@@ -104,7 +112,8 @@ final class HttpAgentReader implements AgentReader {
     /** @param endsNanos by the agent's clock; empty without a lease */
     private long leaseEnd(String json, Optional<Long> endsNanos, long sentNanos) throws IOException {
         String agentClock = SelfAnswer.field(json, "clock", "\"([a-z_]+)\"").orElse("");
-        if (endsNanos.isPresent() && !(clock.source().isShared() && BootClock.Source.isShared(agentClock))) {
+        if (endsNanos.isPresent()
+                && !(BootClock.system().source().isShared() && BootClock.Source.isShared(agentClock))) {
             throw new UnsupportedException(
                     "a lease needs Linux, whose boot clock counts a suspension. Tests can use a FakeAgent");
         }
@@ -119,13 +128,13 @@ final class HttpAgentReader implements AgentReader {
 
     @Override
     public void resign(long token) throws IOException {
-        send("POST", SELF + "resign=" + token, TIMEOUT_MILLIS);
+        send("POST", SELF + "resign=" + token, shortTimeoutMillis);
     }
 
     @Override
     public void reportFailure(long token) {
         try {
-            send("POST", SELF + "failed=" + token, TIMEOUT_MILLIS);
+            send("POST", SELF + "failed=" + token, shortTimeoutMillis);
         } catch (IOException e) {
             // older agents and nodes refuse the report, and the failure is in the log anyway
         }
@@ -163,7 +172,7 @@ final class HttpAgentReader implements AgentReader {
 
     private void release(String method, String target) {
         try {
-            send(method, target, TIMEOUT_MILLIS);
+            send(method, target, shortTimeoutMillis);
         } catch (IOException e) {
             // the agent is gone or too old, so the promise runs out
         }
@@ -193,7 +202,7 @@ final class HttpAgentReader implements AgentReader {
         HttpURLConnection connection =
                 (HttpURLConnection) agent.resolve(target).toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
-        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setConnectTimeout(shortTimeoutMillis);
         connection.setReadTimeout(timeoutMillis);
         connection.setUseCaches(false);
         return connection;

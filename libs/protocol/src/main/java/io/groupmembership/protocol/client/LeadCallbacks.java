@@ -1,6 +1,5 @@
 package io.groupmembership.protocol.client;
 
-import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.LeaseClock;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -20,6 +19,7 @@ final class LeadCallbacks {
 
     private final Lease.Listener listener;
     private final AgentReader agent;
+    private final LeaseClock clock;
     private final LongSupplier leading;
     private final Thread thread;
     private final Semaphore news = new Semaphore(0);
@@ -40,9 +40,10 @@ final class LeadCallbacks {
     private boolean failed;
 
     /** @param leading the token with which the agent lets this process lead now; 0 if there is none */
-    LeadCallbacks(Lease.Listener listener, AgentReader agent, LongSupplier leading) {
+    LeadCallbacks(Lease.Listener listener, AgentReader agent, LeaseClock clock, LongSupplier leading) {
         this.listener = listener;
         this.agent = agent;
+        this.clock = clock;
         this.leading = leading;
         this.thread = new Thread(this::run, "lease callbacks");
         thread.setDaemon(true);
@@ -120,8 +121,7 @@ final class LeadCallbacks {
             failed = !call(before, () -> listener.lost(before));
             return true;
         }
-        boolean mayAct =
-                tasks.get() > 0 || (failed && ledUntilNanos - BootClock.system().nanos() > 0);
+        boolean mayAct = tasks.get() > 0 || (failed && ledUntilNanos - clock.nanos() > 0);
         if (!wanted.isEmpty() && !wanted.equals(acknowledged) && !mayAct) {
             acknowledged = wanted;
             agent.acknowledge(wanted);

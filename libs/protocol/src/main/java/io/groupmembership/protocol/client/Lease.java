@@ -99,7 +99,7 @@ public final class Lease implements AutoCloseable {
     private final AgentReader agent;
     private final Optional<String> job;
     private final Optional<LeaderWork> work;
-    private final LeaseClock clock = BootClock.system();
+    private final LeaseClock clock;
     private final Thread refreshThread;
     private final Optional<LeadCallbacks> callbacks;
     private volatile State term = State.NONE;
@@ -118,13 +118,18 @@ public final class Lease implements AutoCloseable {
     private Level logged = Level.OFF;
 
     private Lease(URI agent, Optional<Listener> listener, Optional<String> job, Optional<Work> work) {
-        this.agent = AgentReader.of(agent, false);
+        this(AgentReader.of(agent, false), BootClock.system(), listener, job, work);
+    }
+
+    Lease(AgentReader agent, LeaseClock clock, Optional<Listener> listener, Optional<String> job, Optional<Work> work) {
+        this.agent = agent;
+        this.clock = clock;
         this.job = job;
         this.work = work.map(one -> new LeaderWork(this, one));
         this.refreshThread = new Thread(this::refreshLoop, "lease refresh");
         refreshThread.setDaemon(true);
         this.callbacks =
-                listener.or(() -> this.work).map(one -> new LeadCallbacks(one, this.agent, this::leadingToken));
+                listener.or(() -> this.work).map(one -> new LeadCallbacks(one, agent, clock, this::leadingToken));
     }
 
     /** @param agent the URL of this process's agent, as in {@code http://127.0.0.1:7117} */
@@ -159,7 +164,7 @@ public final class Lease implements AutoCloseable {
         return new Lease(agent, Optional.empty(), Optional.of(job), Optional.of(work)).start();
     }
 
-    private Lease start() {
+    Lease start() {
         callbacks.ifPresent(LeadCallbacks::start);
         refreshThread.start();
         return this;
