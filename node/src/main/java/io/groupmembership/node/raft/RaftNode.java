@@ -244,14 +244,16 @@ public final class RaftNode implements Replica {
                         settings.requestTimeout().toNanos()),
                 budget,
                 sender::send,
-                holder::whenApplied);
+                holder::whenApplied,
+                System::nanoTime);
         commit.start();
         LogPositionClient positions = new LogPositionClient(groupId, tls);
         ReadIndexRounds reads = new ReadIndexRounds(
                 new DivisionReadPeers(division, positions),
                 holder::whenApplied,
                 commit::barrier,
-                settings.queueCapacity());
+                settings.queueCapacity(),
+                System::nanoTime);
         mailbox.connect(new PeerMessageSender(division, client, reconnector, mailbox::deliver));
         running = new ServerParts(server, division, sender, commit, positions, reads);
         watchdog.start(division, () -> LeadershipTransfer.stepDown(server, division));

@@ -1,14 +1,20 @@
 package io.groupmembership.node.api;
 
+import io.groupmembership.node.access.kubernetes.ApiServerTimeout;
 import io.groupmembership.node.access.kubernetes.FakeApiServer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
+import jakarta.enterprise.inject.Alternative;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A node in memory that asks an API server. */
-public final class KubernetesNode extends InMemoryNode {
+public class KubernetesNode extends InMemoryNode {
     /** The API server runs beside the node. */
     public static final class Server implements QuarkusTestResourceLifecycleManager {
         private @Nullable FakeApiServer server;
@@ -34,6 +40,24 @@ public final class KubernetesNode extends InMemoryNode {
                 server.close();
             }
         }
+    }
+
+    /** Replaces the timeout of production, which the first call can exceed on a busy machine. */
+    @Alternative
+    @Singleton
+    public static class LongTimeout {
+        @Produces
+        @Singleton
+        ApiServerTimeout timeout() {
+            return FakeApiServer.TIMEOUT;
+        }
+    }
+
+    @Override
+    public Set<Class<?>> getEnabledAlternatives() {
+        Set<Class<?>> alternatives = new HashSet<>(super.getEnabledAlternatives());
+        alternatives.add(LongTimeout.class);
+        return alternatives;
     }
 
     @Override

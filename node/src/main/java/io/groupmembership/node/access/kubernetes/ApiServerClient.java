@@ -27,13 +27,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Calls the Kubernetes API server without blocking. At most {@value #MAX_IN_FLIGHT} calls are in flight, and further
- * calls fail at once. A call times out after {@value #TIMEOUT_MILLIS} ms, and the next one then opens a new connection.
+ * calls fail at once. After a call has timed out, the next one opens a new connection.
  */
 final class ApiServerClient {
     static final int MAX_IN_FLIGHT = 64;
     static final String UNREACHABLE = "the Kubernetes API server can't be reached";
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerClient.class);
-    private static final long TIMEOUT_MILLIS = 3_000;
     private static final int MAX_BYTES = 1 << 20;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -52,6 +51,7 @@ final class ApiServerClient {
 
     private final URI base;
     private final Path credentials;
+    private final Duration timeout;
     private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
@@ -60,9 +60,10 @@ final class ApiServerClient {
     private String problem = "";
 
     /** @throws PolicyException if the credentials can't be read */
-    ApiServerClient(URI base, Path credentials) {
+    ApiServerClient(URI base, Path credentials, ApiServerTimeout timeout) {
         this.base = base;
         this.credentials = credentials;
+        this.timeout = timeout.duration();
         try {
             ServiceAccountFiles files = ServiceAccountFiles.read(credentials);
             connection = new Connection(files, client(files.sslContext()));
@@ -71,10 +72,10 @@ final class ApiServerClient {
         }
     }
 
-    private static HttpClient client(SSLContext trust) {
+    private HttpClient client(SSLContext trust) {
         return HttpClient.newBuilder()
                 .sslContext(trust)
-                .connectTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
+                .connectTimeout(timeout)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .build();
     }
@@ -140,7 +141,7 @@ final class ApiServerClient {
         try {
             calls.incrementAndGet();
             HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path))
-                    .timeout(Duration.ofMillis(TIMEOUT_MILLIS))
+                    .timeout(timeout)
                     .header("Authorization", "Bearer " + now.files.token())
                     .header("Accept", "application/json");
             body.ifPresent(json -> request.header("Content-Type", "application/json")
@@ -157,7 +158,7 @@ final class ApiServerClient {
         CompletableFuture<HttpResponse<byte[]>> sent = call;
         // the request's own timeout covers only the headers of the answer
         return sent.copy()
-                .orTimeout(TIMEOUT_MILLIS + 500, TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis() + 500, TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
                     permits.release();
                     reachability.onCallEnded(mark);

@@ -58,8 +58,13 @@ public final class KubernetesAuthority implements AccessAuthority {
      * @param clock returns the time in nanoseconds
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
-    public KubernetesAuthority(URI server, Path credentials, Optional<String> allowedNamespaces, LongSupplier clock) {
-        this.server = new ApiServerClient(server, credentials);
+    public KubernetesAuthority(
+            URI server,
+            Path credentials,
+            ApiServerTimeout timeout,
+            Optional<String> allowedNamespaces,
+            LongSupplier clock) {
+        this.server = new ApiServerClient(server, credentials, timeout);
         this.allowedNamespaces = allowedNamespaces;
         this.ownNamespace = ServiceAccountFiles.namespace(credentials);
         namespaces = decisions(clock);

@@ -45,8 +45,9 @@ public final class KubernetesPodSource implements PodSource {
      * @param clock returns the time in nanoseconds
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
-    public KubernetesPodSource(URI server, Path credentials, boolean required, LongSupplier clock) {
-        this.server = new ApiServerClient(server, credentials);
+    public KubernetesPodSource(
+            URI server, Path credentials, ApiServerTimeout timeout, boolean required, LongSupplier clock) {
+        this.server = new ApiServerClient(server, credentials, timeout);
         this.required = required;
         this.clock = clock;
         this.backoffUntilNanos = clock.getAsLong();

@@ -8,6 +8,7 @@ import io.groupmembership.node.access.PolicyFileAuthority;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
 import io.groupmembership.node.access.RateLimiter;
 import io.groupmembership.node.access.TrustedProxies;
+import io.groupmembership.node.access.kubernetes.ApiServerTimeout;
 import io.groupmembership.node.access.kubernetes.KubernetesAuthority;
 import io.groupmembership.node.access.kubernetes.KubernetesPodSource;
 import io.groupmembership.node.monitor.ProbeNetworks;
@@ -34,7 +35,7 @@ public class AccessProducers {
 
     @Produces
     @Singleton
-    AccessControl control(NodeSettings settings, MeterRegistry metrics) {
+    AccessControl control(NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
         Optional<AccessAuthority> authority = switch (settings.access()) {
             case "open" -> Optional.empty();
             case "policy" ->
@@ -42,7 +43,7 @@ public class AccessProducers {
                         settings.policyFile()
                                 .orElseThrow(() -> new PolicyException("gm.access=policy requires gm.policy-file")),
                         settings.dataDir().resolve(VolumeIdentity.POLICY_FILE_NAME)));
-            case "kubernetes" -> Optional.of(kubernetes(settings, metrics));
+            case "kubernetes" -> Optional.of(kubernetes(settings, timeout, metrics));
             default ->
                 throw new PolicyException(
                         "gm.access must be open, policy or kubernetes, not '" + settings.access() + "'");
@@ -76,10 +77,18 @@ public class AccessProducers {
         }
     }
 
-    private static KubernetesAuthority kubernetes(NodeSettings settings, MeterRegistry metrics) {
+    @Produces
+    @Singleton
+    ApiServerTimeout apiServerTimeout() {
+        return ApiServerTimeout.DEFAULT;
+    }
+
+    private static KubernetesAuthority kubernetes(
+            NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
         KubernetesAuthority kubernetes = new KubernetesAuthority(
                 url(settings.kubernetesUrl()),
                 settings.kubernetesCredentials(),
+                timeout,
                 settings.allowedNamespaces(),
                 System::nanoTime);
         FunctionCounter.builder("gm.access.questions", kubernetes, KubernetesAuthority::calls)
@@ -94,13 +103,13 @@ public class AccessProducers {
     /** Nodes look up members' pods even if access is open, provided that they have a service account. */
     @Produces
     @Singleton
-    PodSource pods(NodeSettings settings) {
+    PodSource pods(NodeSettings settings, ApiServerTimeout timeout) {
         boolean needed = settings.access().equals("kubernetes");
         if (!needed && !Files.isReadable(settings.kubernetesCredentials().resolve("token"))) {
             return PodSource.NONE;
         }
         return new KubernetesPodSource(
-                url(settings.kubernetesUrl()), settings.kubernetesCredentials(), needed, System::nanoTime);
+                url(settings.kubernetesUrl()), settings.kubernetesCredentials(), timeout, needed, System::nanoTime);
     }
 
     private static URI url(String text) {

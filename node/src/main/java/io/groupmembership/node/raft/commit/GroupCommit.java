@@ -21,6 +21,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -52,6 +53,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Admission admission;
     private final Sender sender;
     private final Function<Long, CompletableFuture<Void>> whenApplied;
+    private final LongSupplier clock;
     private final Thread thread = Thread.ofPlatform().name("group-commit").unstarted(this::run);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -62,7 +64,7 @@ public final class GroupCommit implements AutoCloseable {
     private @Nullable InFlightBatch inFlight;
     private BatchLinger linger = BatchLinger.NONE;
     private long lastSequence;
-    private long lastSweepNanos = System.nanoTime();
+    private long lastSweepNanos;
     private long batches;
     private long requests;
     private long answered;
@@ -109,12 +111,15 @@ public final class GroupCommit implements AutoCloseable {
             Limits limits,
             Admission admission,
             Sender sender,
-            Function<Long, CompletableFuture<Void>> whenApplied) {
+            Function<Long, CompletableFuture<Void>> whenApplied,
+            LongSupplier clock) {
         this.origin = origin;
         this.limits = limits;
         this.admission = admission;
         this.sender = sender;
         this.whenApplied = whenApplied;
+        this.clock = clock;
+        this.lastSweepNanos = clock.getAsLong();
     }
 
     public void start() {
@@ -126,7 +131,7 @@ public final class GroupCommit implements AutoCloseable {
         PendingWrite waiting = new PendingWrite(
                 request,
                 result,
-                System.nanoTime() + limits.timeoutNanos,
+                clock.getAsLong() + limits.timeoutNanos,
                 CommandSize.estimate(request.command()),
                 EventLoops.current());
         int limitFactor = StateSizeEstimator.mayGrow(request.command()) ? 1 : 2;
@@ -149,7 +154,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     public CompletableFuture<Void> barrier() {
-        PendingRead reader = new PendingRead(new CompletableFuture<>(), System.nanoTime() + limits.timeoutNanos);
+        PendingRead reader = new PendingRead(new CompletableFuture<>(), clock.getAsLong() + limits.timeoutNanos);
         lock.lock();
         try {
             RuntimeException refusal = refusal(readers.size(), readers.size() < limits.requests, "reads");
@@ -258,7 +263,7 @@ public final class GroupCommit implements AutoCloseable {
      * has failed.
      */
     private long lingerNanos() {
-        return readers.isEmpty() ? linger.remainingNanos(queue.size(), System.nanoTime()) : 0;
+        return readers.isEmpty() ? linger.remainingNanos(queue.size(), clock.getAsLong()) : 0;
     }
 
     private InFlightBatch takeBatch() {
@@ -309,7 +314,7 @@ public final class GroupCommit implements AutoCloseable {
 
     private void send(InFlightBatch content, CompletableFuture<Void> settled) {
         long sequence = ++lastSequence;
-        long sentNanos = System.nanoTime();
+        long sentNanos = clock.getAsLong();
         Batch batch = new Batch(
                 origin,
                 sequence,
@@ -317,7 +322,7 @@ public final class GroupCommit implements AutoCloseable {
                 content.requests.stream().map(PendingWrite::request).toList());
         var _ = encode(batch)
                 .thenCompose(bytes ->
-                        sender.send(bytes, () -> System.nanoTime() - content.deadlineNanos < 0 && !closed))
+                        sender.send(bytes, () -> clock.getAsLong() - content.deadlineNanos < 0 && !closed))
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
                         var _ = whenApplied.apply(reply.logIndex()).thenAccept(settled::complete);
@@ -345,7 +350,7 @@ public final class GroupCommit implements AutoCloseable {
         try {
             inFlight = null;
             answered++;
-            long now = System.nanoTime();
+            long now = clock.getAsLong();
             answeredNanos += now - sentNanos;
             linger = content.full
                     ? BatchLinger.NONE
@@ -378,7 +383,7 @@ public final class GroupCommit implements AutoCloseable {
         lock.lock();
         try {
             if (inFlight == null && linger.equals(begun)) {
-                linger = begun.afterWriting(System.nanoTime());
+                linger = begun.afterWriting(clock.getAsLong());
                 if (!queue.isEmpty()) {
                     changed.signal();
                 }
@@ -408,7 +413,7 @@ public final class GroupCommit implements AutoCloseable {
             }
         }
         if (!content.readers.isEmpty()) {
-            long left = content.deadlineNanos - System.nanoTime();
+            long left = content.deadlineNanos - clock.getAsLong();
             var _ = whenApplied
                     .apply(reply.logIndex())
                     .orTimeout(Math.max(1, left), TimeUnit.NANOSECONDS)
@@ -425,7 +430,7 @@ public final class GroupCommit implements AutoCloseable {
 
     /** Finds the callers whose timeout has passed; they are answered after the lock is released. */
     private void sweepWhenDue(List<Runnable> expired) {
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         if (now - lastSweepNanos < SWEEP_NANOS) {
             return;
         }

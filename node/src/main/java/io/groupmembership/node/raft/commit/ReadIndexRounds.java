@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,10 @@ public final class ReadIndexRounds {
     private final LongFunction<CompletableFuture<Void>> whenApplied;
     private final Supplier<CompletableFuture<Void>> logBarrier;
     private final int capacity;
+    private final LongSupplier clock;
     private @Nullable Round next;
     private int inFlight;
-    private volatile long fallbackUntilNanos = System.nanoTime();
+    private volatile long fallbackUntilNanos;
 
     /** The nodes, including this one, by their peer ids. */
     public interface Peers {
@@ -58,16 +60,19 @@ public final class ReadIndexRounds {
             Peers peers,
             LongFunction<CompletableFuture<Void>> whenApplied,
             Supplier<CompletableFuture<Void>> logBarrier,
-            int capacity) {
+            int capacity,
+            LongSupplier clock) {
         this.peers = peers;
         this.whenApplied = whenApplied;
         this.logBarrier = logBarrier;
         this.capacity = capacity;
+        this.clock = clock;
+        this.fallbackUntilNanos = clock.getAsLong();
     }
 
     /** Completes when this node has applied what was acknowledged before the call. */
     public CompletableFuture<Void> barrier() {
-        if (System.nanoTime() - fallbackUntilNanos < 0) {
+        if (clock.getAsLong() - fallbackUntilNanos < 0) {
             return logBarrier.get();
         }
         Round joined;
@@ -132,7 +137,7 @@ public final class ReadIndexRounds {
                         if (failure == null) {
                             done.complete(null);
                         } else {
-                            fallbackUntilNanos = System.nanoTime() + FALLBACK_NANOS;
+                            fallbackUntilNanos = clock.getAsLong() + FALLBACK_NANOS;
                             fallBackToLog();
                         }
                     });

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ApiServerClientTest {
     private static final Duration LIFE = Duration.ofDays(1);
+
+    /** The test waits this long for the silent call. */
+    private static final ApiServerTimeout TIMEOUT = new ApiServerTimeout(Duration.ofSeconds(15));
 
     private final Vertx vertx = Vertx.vertx();
 
@@ -41,24 +43,15 @@ class ApiServerClientTest {
     @Test
     void aConnectionThatFallsSilentIsReplaced() throws Exception {
         try (SilencingRelay relay = SilencingRelay.to(serveHttp2().actualPort())) {
-            ApiServerClient server = new ApiServerClient(URI.create("https://127.0.0.1:" + relay.port()), credentials);
-            assertThat(firstAnswer(server)).isEqualTo("HTTP_2");
+            ApiServerClient server =
+                    new ApiServerClient(URI.create("https://127.0.0.1:" + relay.port()), credentials, TIMEOUT);
+            assertThat(server.get("/").join().json().asText()).isEqualTo("HTTP_2");
 
             relay.silenceOpenConnections();
 
             assertThat(server.get("/").join().problem()).isEqualTo("the Kubernetes API server can't be reached");
-            assertThat(firstAnswer(server)).isEqualTo("HTTP_2");
+            assertThat(server.get("/").join().json().asText()).isEqualTo("HTTP_2");
         }
-    }
-
-    /** Tries several times, because a handshake on a busy machine can take longer than a call may. */
-    private static String firstAnswer(ApiServerClient server) {
-        return Stream.generate(() -> server.get("/").join())
-                .limit(5)
-                .filter(answer -> answer.status() == 200)
-                .map(answer -> answer.json().asText())
-                .findFirst()
-                .orElse("no answer");
     }
 
     /** Answers with the version of HTTP. Like an API server, it serves all calls of a client on one connection. */

@@ -35,7 +35,11 @@ class KubernetesAuthorityTest {
     void start() throws Exception {
         server = new FakeApiServer(directory.resolve("credentials"));
         authority = new KubernetesAuthority(
-                URI.create(server.url()), server.credentials(), Optional.of("team=a"), () -> now);
+                URI.create(server.url()),
+                server.credentials(),
+                FakeApiServer.TIMEOUT,
+                Optional.of("team=a"),
+                () -> now);
     }
 
     @AfterEach
@@ -104,7 +108,12 @@ class KubernetesAuthorityTest {
                         deny -> assertThat(deny.reason()).contains("bank"));
         server.fault = 500;
         assertThat(authority.decideOnNamespace("other").join()).isInstanceOf(AccessDecision.Unknown.class);
-        assertThat(new KubernetesAuthority(URI.create(server.url()), server.credentials(), Optional.empty(), () -> now)
+        assertThat(new KubernetesAuthority(
+                                URI.create(server.url()),
+                                server.credentials(),
+                                FakeApiServer.TIMEOUT,
+                                Optional.empty(),
+                                () -> now)
                         .decideOnNamespace("other")
                         .join())
                 .isInstanceOf(AccessDecision.Allow.class);
@@ -158,8 +167,8 @@ class KubernetesAuthorityTest {
     @Test
     void aServerOfAnotherAuthorityIsNotBelieved() throws Exception {
         try (FakeApiServer other = new FakeApiServer(directory.resolve("other"))) {
-            KubernetesAuthority deceived =
-                    new KubernetesAuthority(URI.create(other.url()), server.credentials(), Optional.empty(), () -> now);
+            KubernetesAuthority deceived = new KubernetesAuthority(
+                    URI.create(other.url()), server.credentials(), FakeApiServer.TIMEOUT, Optional.empty(), () -> now);
 
             assertThat(deceived.authenticate("x.ci.x").join()).isInstanceOf(Authentication.Unknown.class);
             assertThat(other.reviews).hasValue(0);

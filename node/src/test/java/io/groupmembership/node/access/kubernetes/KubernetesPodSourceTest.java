@@ -26,7 +26,11 @@ class KubernetesPodSourceTest {
     void start() throws Exception {
         server = new FakeApiServer(directory.resolve("credentials"));
         pods = new KubernetesPodSource(
-                URI.create(server.url()), server.credentials(), false, () -> TimeUnit.SECONDS.toNanos(seconds));
+                URI.create(server.url()),
+                server.credentials(),
+                FakeApiServer.TIMEOUT,
+                false,
+                () -> TimeUnit.SECONDS.toNanos(seconds));
     }
 
     @AfterEach
@@ -78,7 +82,7 @@ class KubernetesPodSourceTest {
         assertThat(KubernetesPodSource.serverTime(Optional.of(own.plusSeconds(600)), own))
                 .isEqualTo(own.plusSeconds(600));
         assertThat(KubernetesPodSource.serverTime(Optional.empty(), own)).isEqualTo(own.plusSeconds(5));
-        assertThat(new ApiServerClient(URI.create(server.url()), server.credentials())
+        assertThat(new ApiServerClient(URI.create(server.url()), server.credentials(), FakeApiServer.TIMEOUT)
                         .get("/api/v1/namespaces/shop/pods/pod-1")
                         .join()
                         .date())

@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -32,20 +33,27 @@ import org.junit.jupiter.api.Test;
 
 class GroupCommitTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofHours(1);
     private static final int QUEUE_BYTES = 4 << 20;
     private static final int TOO_LARGE = -1;
 
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final Leader leader = new Leader();
     private final CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
-    private GroupCommit commit = started(Duration.ofSeconds(30), 10_000);
+    private GroupCommit commit = started(10_000);
 
-    private GroupCommit started(Duration timeout, int queueCapacity) {
+    private long nanos() {
+        return System.nanoTime() + skippedNanos.get();
+    }
+
+    private GroupCommit started(int queueCapacity) {
         GroupCommit made = new GroupCommit(
                 7,
-                new GroupCommit.Limits(queueCapacity, QUEUE_BYTES, timeout.toNanos()),
+                new GroupCommit.Limits(queueCapacity, QUEUE_BYTES, REQUEST_TIMEOUT.toNanos()),
                 this::refusals,
                 leader,
-                index -> applied);
+                index -> applied,
+                this::nanos);
         made.start();
         return made;
     }
@@ -274,7 +282,8 @@ class GroupCommitTest {
                 new GroupCommit.Limits(100, QUEUE_BYTES, TIMEOUT.toNanos()),
                 this::refusals,
                 leader,
-                index -> caughtUp);
+                index -> caughtUp,
+                this::nanos);
         commit.start();
         CompletableFuture<Void> reader = commit.barrier();
         leader.awaitBatch(0);
@@ -302,16 +311,17 @@ class GroupCommitTest {
 
     @Test
     void aRequestThatNobodyAnswersEndsInTimeWithAnUnknownOutcome() {
-        commit.close();
-        commit = started(Duration.ofMillis(300), 100);
-        // on a busy machine, a request may expire before it is sent
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThatThrownBy(() -> get(commit.submit(put(1))))
-                        .isInstanceOf(ExecutionException.class)
-                        .cause()
-                        .isInstanceOfSatisfying(
-                                UnavailableException.class,
-                                e -> assertThat(e.outcomeUnknown()).isTrue()));
+        CompletableFuture<Result> result = commit.submit(put(1));
+        leader.awaitBatch(0);
+
+        skippedNanos.set(REQUEST_TIMEOUT.toNanos());
+
+        assertThatThrownBy(() -> get(result))
+                .isInstanceOf(ExecutionException.class)
+                .cause()
+                .isInstanceOfSatisfying(
+                        UnavailableException.class,
+                        e -> assertThat(e.outcomeUnknown()).isTrue());
         assertThat(leader.taken.getFirst().wanted.getAsBoolean())
                 .as("it is not sent again")
                 .isFalse();
@@ -320,12 +330,13 @@ class GroupCommitTest {
     @Test
     void aRequestThatNeverLeftTheQueueEndsInTimeAndSaysThatNothingWasDone() {
         commit.close();
-        commit = started(Duration.ofMillis(500), 100_000);
+        commit = started(100_000);
         List<CompletableFuture<Result>> results = new ArrayList<>();
         int room = GroupCommit.MAX_REQUESTS;
         for (int i = 0; i < room + 1; i++) {
             results.add(commit.submit(put(i)));
         }
+        skippedNanos.set(REQUEST_TIMEOUT.toNanos());
         assertThatThrownBy(() -> get(results.getLast()))
                 .isInstanceOf(ExecutionException.class)
                 .cause()

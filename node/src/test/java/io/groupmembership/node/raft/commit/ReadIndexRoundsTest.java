@@ -34,7 +34,8 @@ class ReadIndexRoundsTest {
                 entries.add(new CompletableFuture<>());
                 return entries.getLast();
             },
-            CAPACITY);
+            CAPACITY,
+            () -> 0);
 
     private final class Peers implements ReadIndexRounds.Peers {
         @Override
