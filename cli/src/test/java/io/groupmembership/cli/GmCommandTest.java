@@ -2,9 +2,8 @@ package io.groupmembership.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.testing.FreePorts;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,10 +134,7 @@ final class GmCommandTest {
 
     @Test
     void ifNoNodeAnswersTheErrorSaysWhatToTry() throws Exception {
-        int free;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
+        int free = FreePorts.next();
         GmRun run = GmRun.of("127.0.0.1:" + free, "groups");
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(run.err())

@@ -38,7 +38,7 @@ class AgentProcessTest extends AgentProcesses {
         assertThat(exitCode(agent)).isZero();
         assertThat(node.seen("DELETE")).hasSize(1);
         assertThat(said()).endsWith("left payments/a incarnation 17\n");
-        assertThat(outText()).isEmpty();
+        assertThat(stdout().afterExit()).isEmpty();
         assertThat(errors()).isEmpty();
     }
 
@@ -49,7 +49,7 @@ class AgentProcessTest extends AgentProcesses {
         awaitSaid("member payments/a");
 
         await().during(Duration.ofSeconds(2)).untilAsserted(() -> {
-            assertThat(errors()).isEmpty();
+            assertThat(errorsSoFar()).isEmpty();
             assertThat(node.watchesSeen()).hasSize(1);
         });
     }
@@ -62,7 +62,7 @@ class AgentProcessTest extends AgentProcesses {
         Process agent = member(arguments.toArray(String[]::new));
         node.event("snapshot", 9, FakeNode.view(9, "a", "a", 17));
         awaitSaid("leading payments/a token 17");
-        awaitOut("up");
+        awaitOutput("up");
         assertThat(self(port)).contains("\"leader\":true");
         return agent;
     }
@@ -93,7 +93,7 @@ class AgentProcessTest extends AgentProcesses {
                     .singleElement()
                     .matches(seen -> seen.path().endsWith("?revoke=17"));
         } finally {
-            ProcessHandle.of(Long.parseLong(outText().strip().substring("up ".length())))
+            ProcessHandle.of(Long.parseLong(stdout().linesWith("up ").getFirst().substring("up ".length())))
                     .ifPresent(ProcessHandle::destroyForcibly);
         }
     }
@@ -108,7 +108,7 @@ class AgentProcessTest extends AgentProcesses {
             call.send(NodeRequest.get("/readyz"), Duration.ofSeconds(10), Duration.ofSeconds(10));
             assertThat(call.status()).isEqualTo(200);
         }
-        assertThat(errors()).isEmpty();
+        assertThat(errorsSoFar()).isEmpty();
     }
 
     @Test
@@ -132,9 +132,10 @@ class AgentProcessTest extends AgentProcesses {
         await().atMost(Duration.ofSeconds(20)).until(() -> {
             // a fenced agent may open another stream, on which a real node would repeat the view
             node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
-            return said().contains("removed payments/a");
+            return !stderr().linesWith("removed payments/a").isEmpty();
         });
         assertThat(monitor.confirmed()).isGreaterThanOrEqualTo(before);
+        agent.destroyForcibly();
         assertThat(said().lines().limit(4))
                 .containsExactly(
                         "joining payments/a",
@@ -177,8 +178,8 @@ class AgentProcessTest extends AgentProcesses {
         int before = monitor.confirmed();
         await().until(() -> monitor.confirmed() > before + 1);
         assertThat(node.seen("POST")).hasSize(2);
-        assertThat(said()).doesNotContain("fenced");
-        assertThat(errors()).isEmpty();
+        assertThat(stderr().linesWith("fenced")).isEmpty();
+        assertThat(errorsSoFar()).isEmpty();
     }
 
     @Test
@@ -194,13 +195,13 @@ class AgentProcessTest extends AgentProcesses {
                         + " while :; do sleep 0.02; done");
         awaitSaid("admitted");
         FakeMonitor monitor = confirmed(17, 50, 1_000);
-        awaitOut("up\n");
+        awaitOutput("up\n");
         monitor.pause();
-        awaitOut("stands back\n");
-        assertThat(outText()).doesNotContain("goes on");
+        awaitOutput("stands back\n");
+        assertThat(stdout().linesWith("goes on")).isEmpty();
         monitor.resume();
-        awaitOut("goes on\n");
-        assertThat(outText()).containsOnlyOnce("up\n");
+        awaitOutput("goes on\n");
+        assertThat(stdout().linesWith("up")).hasSize(1);
         signal(agent, "TERM");
         assertThat(exitCode(agent)).isEqualTo(3);
     }
@@ -216,11 +217,11 @@ class AgentProcessTest extends AgentProcesses {
                 "sleep 300 & echo $!; trap 'echo bye; exit 7' TERM; echo up; while :; do sleep 0.02; done");
         awaitSaid("admitted");
         FakeMonitor monitor = confirmed(17, 50, 1_000);
-        awaitOut("up\n");
+        awaitOutput("up\n");
         monitor.pause();
         assertThat(exitCode(agent)).isEqualTo(3);
         assertThat(said()).contains("fenced payments/a incarnation 17\n");
-        List<String> output = outText().lines().toList();
+        List<String> output = stdout().afterExit().lines().toList();
         assertThat(output.subList(1, output.size())).containsExactly("up", "bye");
         awaitEnd(ProcessHandle.of(Long.parseLong(output.getFirst())).stream().toList());
         assertThat(errors())
@@ -230,16 +231,16 @@ class AgentProcessTest extends AgentProcesses {
 
     @Test
     void nothingIsLeftOfTheCommandOfAnAgentThatWasKilled() throws Exception {
-        Process agent = member("--", "sh", "-c", "(sleep 300 & echo $!); sleep 300 | (echo up; cat); echo over");
-        awaitOut("up\n");
+        Process agent = member("--", "sh", "-c", "(sleep 300 & echo pid $!); sleep 300 | (echo up; cat); echo over");
+        awaitOutput("up\n");
         List<ProcessHandle> started = new ArrayList<>(agent.descendants().toList());
-        ProcessHandle.of(Long.parseLong(outText().replace("up", "").strip())).ifPresent(started::add);
+        ProcessHandle.of(printedPid()).ifPresent(started::add);
         assertThat(started).hasSizeGreaterThan(3);
 
         agent.destroyForcibly();
 
         awaitEnd(started);
-        assertThat(outText()).doesNotContain("over");
+        assertThat(stdout().afterExit()).doesNotContain("over");
     }
 
     @Test
@@ -248,7 +249,7 @@ class AgentProcessTest extends AgentProcesses {
         Process agent = agent("--", "sh", "-c", "echo up; exit 4");
         awaitSaid("admitted");
         await().pollDelay(Duration.ofMillis(300)).until(() -> true);
-        assertThat(outText()).doesNotContain("up");
+        assertThat(stdout().linesWith("up")).isEmpty();
         confirmed(17, 50, 60_000);
         assertThat(exitCode(agent)).isEqualTo(4);
     }
@@ -262,7 +263,7 @@ class AgentProcessTest extends AgentProcesses {
                 "echo child $GM_NAMESPACE $GM_GROUP $GM_MEMBER_ID $GM_INCARNATION $GM_NO_LISTEN; exit 42");
 
         assertThat(exitCode(agent)).isEqualTo(42);
-        assertThat(outText()).isEqualTo("child default payments a 17 true\n");
+        assertThat(stdout().afterExit()).isEqualTo("child default payments a 17 true\n");
         assertThat(said().lines())
                 .containsExactly(
                         "joining payments/a",
@@ -277,7 +278,7 @@ class AgentProcessTest extends AgentProcesses {
         String api = "127.0.0.1:" + FreePorts.next();
         assertThat(exitCode(member("--listen", api, "--", "sh", "-c", "echo $GM_AGENT")))
                 .isZero();
-        assertThat(outText()).isEqualTo("http://" + api + "\n");
+        assertThat(stdout().afterExit()).isEqualTo("http://" + api + "\n");
     }
 
     @Test
@@ -289,7 +290,7 @@ class AgentProcessTest extends AgentProcesses {
                     "sh",
                     "-c",
                     "trap 'exit 3' TERM; trap 'exit 4' INT; trap 'exit 5' HUP; echo up; while :; do sleep 0.05; done");
-            awaitOut("up\n");
+            awaitOutput("up\n");
             signal(agent, signal.getKey());
             assertThat(exitCode(agent)).as(signal.getKey()).isEqualTo(signal.getValue());
             assertThat(errors()).isEmpty();
@@ -314,7 +315,7 @@ class AgentProcessTest extends AgentProcesses {
     @Test
     void aMemberThatWasReplacedEndsItsCommandToo() throws Exception {
         Process agent = member("--", "sh", "-c", "echo up; exec sleep 300");
-        awaitOut("up\n");
+        awaitOutput("up\n");
         List<ProcessHandle> children = agent.descendants().toList();
         node.event("view", 4, FakeNode.change(4, "a", "a", 17, "replaced"));
 
@@ -326,13 +327,13 @@ class AgentProcessTest extends AgentProcesses {
     @Test
     void aCommandRunsOnWhenItsMemberWasRemovedAndJoinsAgain() throws Exception {
         Process agent = member("--", "sh", "-c", "echo up; trap 'exit 9' TERM; while :; do sleep 0.05; done");
-        awaitOut("up\n");
+        awaitOutput("up\n");
         node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
         node.onJoinAdmit(18, 5);
         awaitSaid("admitted payments/a incarnation 18");
         confirmed(18, 50, 60_000);
         awaitSaid("member payments/a incarnation 18");
-        assertThat(outText()).containsOnlyOnce("up\n");
+        assertThat(stdout().linesWith("up")).hasSize(1);
         signal(agent, "TERM");
         assertThat(exitCode(agent)).isEqualTo(9);
         assertThat(node.seen("DELETE"))
@@ -345,7 +346,7 @@ class AgentProcessTest extends AgentProcesses {
         node.onJoinAdmit(17, 3);
         Process agent = agent("--heartbeat", "tcp", "--address", "127.0.0.1:7000");
         assertThat(exitCode(agent)).isZero();
-        assertThat(outText()).isEqualTo("member payments/a incarnation 17 view 3 monitor node-1\n");
+        assertThat(stdout().afterExit()).isEqualTo("member payments/a incarnation 17 view 3 monitor node-1\n");
         assertThat(errors())
                 .isEqualTo("gm join: no agent keeps running: if 127.0.0.1:7000 misses 3 heartbeats in a row"
                         + " (15.0 s), payments/a is removed and must be joined again; with --keep, it joins"
@@ -376,7 +377,7 @@ class AgentProcessTest extends AgentProcesses {
         Process agent = agent("--", "sh", "-c", "echo never");
         assertThat(exitCode(agent)).isEqualTo(1);
         assertThat(errors()).isEqualTo("gm join: group: must be lower case\n");
-        assertThat(outText()).doesNotContain("never");
+        assertThat(stdout().afterExit()).doesNotContain("never");
     }
 
     @Test
@@ -385,7 +386,7 @@ class AgentProcessTest extends AgentProcesses {
         await().atMost(Duration.ofSeconds(20)).until(() -> !node.seen("POST").isEmpty());
         signal(agent, "TERM");
         assertThat(exitCode(agent)).isEqualTo(143);
-        assertThat(outText()).doesNotContain("never");
+        assertThat(stdout().afterExit()).doesNotContain("never");
     }
 
     @Test

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.testing.ProcessOutput;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** For tests of the agent as a process of its own, beside a scripted node. */
 abstract class AgentProcesses {
     private static final String ERROR = "gm join: ";
+    private static final Predicate<String> IS_ERROR = line -> line.startsWith(ERROR);
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     Path directory;
@@ -83,7 +85,7 @@ abstract class AgentProcesses {
                 node.url()));
         line.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(line)
-                .redirectOutput(out().toFile())
+                .redirectOutput(directory.resolve("out").toFile())
                 .redirectError(directory.resolve("err").toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("GM_"));
         Process process = builder.start();
@@ -91,37 +93,49 @@ abstract class AgentProcesses {
         return process;
     }
 
-    Path out() {
-        return directory.resolve("out");
+    /** Returns the standard output of the last agent, which its command shares. */
+    ProcessOutput stdout() {
+        return new ProcessOutput(processes.getLast(), directory.resolve("out"), OUTPUT_TIMEOUT);
     }
 
-    String outText() throws IOException {
-        return Files.readString(out());
+    ProcessOutput stderr() {
+        return new ProcessOutput(processes.getLast(), directory.resolve("err"), OUTPUT_TIMEOUT);
     }
 
-    String errText() throws IOException {
-        return Files.readString(directory.resolve("err"));
+    /** Waits for the agent's exit, and returns what it has said of its state. */
+    String said() {
+        return lines(stderr().afterExit(), IS_ERROR.negate());
     }
 
-    /** What the agent says of its state. */
-    String said() throws IOException {
-        return lines(line -> !line.startsWith(ERROR));
+    /** Waits for the agent's exit, and returns its errors. */
+    String errors() {
+        return lines(stderr().afterExit(), IS_ERROR);
     }
 
-    String errors() throws IOException {
-        return lines(line -> line.startsWith(ERROR));
+    List<String> errorsSoFar() {
+        return stderr().linesWith(ERROR);
     }
 
-    private String lines(Predicate<String> wanted) throws IOException {
-        return errText().lines().filter(wanted).map(line -> line + "\n").collect(Collectors.joining());
+    private static String lines(String output, Predicate<String> wanted) {
+        return output.lines().filter(wanted).map(line -> line + "\n").collect(Collectors.joining());
     }
 
-    void awaitOut(String text) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> outText().contains(text));
+    void awaitOutput(String text) {
+        stdout().await(text);
+    }
+
+    /** Waits until the command has printed "pid" and a number, and returns that number. */
+    long printedPid() {
+        awaitOutput("pid ");
+        return Long.parseLong(stdout().linesWith("pid ").getFirst().substring("pid ".length()));
     }
 
     void awaitSaid(String text) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> said().contains(text));
+        stderr().await(text, output -> lines(output, IS_ERROR.negate()).contains(text));
+    }
+
+    void awaitError(String text) {
+        stderr().await(text, output -> lines(output, IS_ERROR).contains(text));
     }
 
     static int exitCode(Process process) throws InterruptedException {

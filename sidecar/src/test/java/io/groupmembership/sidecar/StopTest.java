@@ -33,7 +33,7 @@ class StopTest extends AgentProcesses {
         arguments.addAll(List.of("--", "sh", "-c", script));
         Process agent = member(arguments.toArray(String[]::new));
         view(9, false);
-        awaitOut("up\n");
+        awaitOutput("up\n");
         return agent;
     }
 
@@ -61,10 +61,8 @@ class StopTest extends AgentProcesses {
 
     @Test
     void aProgramBehindAStartScriptWithoutAnyMarkEndsBeforeTheMemberLeaves() throws Exception {
-        Process agent = leader("ulimit -w unlimited; env -i /bin/sh -c 'echo $$; echo up; exec sleep 60'; true");
-        ProcessHandle program = ProcessHandle.of(
-                        Long.parseLong(outText().lines().findFirst().orElseThrow()))
-                .orElseThrow();
+        Process agent = leader("ulimit -w unlimited; env -i /bin/sh -c 'echo pid $$; echo up; exec sleep 60'; true");
+        ProcessHandle program = ProcessHandle.of(printedPid()).orElseThrow();
 
         signal(agent, "TERM");
 
@@ -82,8 +80,8 @@ class StopTest extends AgentProcesses {
         view(10, true);
 
         awaitGivenUp();
-        assertThat(outText()).isEqualTo("up\nfirst\nsecond\n");
-        assertThat(errors()).isEmpty();
+        assertThat(stdout().linesWith("up", "first", "second")).containsExactly("up", "first", "second");
+        assertThat(errorsSoFar()).isEmpty();
     }
 
     private FakeMonitor leaderThatEndsWhenTold(Path told) throws IOException {
@@ -101,9 +99,9 @@ class StopTest extends AgentProcesses {
         awaitSaid("admitted");
         FakeMonitor monitor = confirmed(17, 50, 3_000);
         view(9, false);
-        awaitOut("up\n");
+        awaitOutput("up\n");
         view(10, true);
-        awaitOut("asked");
+        awaitOutput("asked");
         return monitor;
     }
 
@@ -116,7 +114,7 @@ class StopTest extends AgentProcesses {
         Files.createFile(told);
 
         awaitGivenUp();
-        assertThat(outText()).endsWith("finished\n");
+        assertThat(stdout().linesWith("finished")).hasSize(1);
     }
 
     @Test
@@ -126,7 +124,7 @@ class StopTest extends AgentProcesses {
         awaitSaid("fenced");
 
         awaitSaid("stopped");
-        assertThat(errors()).contains("got SIGKILL");
+        awaitError("got SIGKILL");
     }
 
     @Test
@@ -136,7 +134,7 @@ class StopTest extends AgentProcesses {
         view(10, true);
 
         awaitGivenUp();
-        assertThat(outText()).isEqualTo("up\nended\ndemoted 17\n");
+        assertThat(stdout().linesWith("up", "ended", "demoted")).containsExactly("up", "ended", "demoted 17");
     }
 
     @Test
@@ -163,9 +161,9 @@ class StopTest extends AgentProcesses {
 
         end(agent, victim);
 
-        awaitOut("demoted");
+        awaitOutput("demoted");
         awaitEnd(run);
-        assertThat(outText()).isEqualTo("up\ndemoted\n");
+        assertThat(stdout().linesWith("up", "demoted")).containsExactly("up", "demoted");
     }
 
     /** This happens after Ctrl-C on {@code gm join ... | tee log}. */
@@ -203,9 +201,9 @@ class StopTest extends AgentProcesses {
         assertThat(script.toFile().setExecutable(true)).isTrue();
         launcherProgram = script.toString();
         Process agent = member("--check", "true", "--on-fence", "stop", "--", "sh", "-c", IDLE);
-        awaitOut("up\n");
+        awaitOutput("up\n");
         Files.createFile(directory.resolve("launcher.armed"));
-        awaitOut("starting\n");
+        awaitOutput("starting\n");
         List<ProcessHandle> started = agent.descendants().toList();
 
         agent.destroyForcibly();
@@ -215,7 +213,7 @@ class StopTest extends AgentProcesses {
         } finally {
             started.forEach(ProcessHandle::destroyForcibly);
         }
-        assertThat(errText()).doesNotContain("another release");
+        assertThat(stderr().afterExit()).doesNotContain("another release");
     }
 
     @Test
@@ -242,10 +240,10 @@ class StopTest extends AgentProcesses {
         // the JVM handles each signal on a new thread, which must not be so late that the command has started
         await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(agent::isAlive);
         view(9, false);
-        awaitOut("up\n");
+        awaitOutput("up\n");
 
         signal(agent, "USR1");
-        awaitOut("1\n");
+        awaitOutput("1\n");
     }
 
     @Test
@@ -279,10 +277,10 @@ class StopTest extends AgentProcesses {
         view(9, false);
 
         // a thread of the agent may have ended meanwhile
-        await().atMost(TIMEOUT).until(() -> !agent.isAlive() || said().contains("started"));
-        if (!said().contains("started")) {
+        stderr().await("the start or the exit", output -> !agent.isAlive() || output.contains("started payments/a"));
+        if (stderr().linesWith("started payments/a").isEmpty()) {
             assertThat(agent.exitValue()).isEqualTo(127);
-            assertThat(outText()).doesNotContain("up\n");
+            assertThat(stdout().afterExit()).doesNotContain("up\n");
         }
     }
 
@@ -302,7 +300,7 @@ class StopTest extends AgentProcesses {
 
         assertThat(exitCode(member("--", script.toString(), "argument"))).isZero();
 
-        assertThat(outText().lines())
+        assertThat(stdout().afterExit().lines())
                 .contains("a.b=1", "JAVA_TOOL_OPTIONS=-Dx", "argument", "0 1 2 3")
                 .anyMatch(line -> line.matches("SigBlk:\\s0+"))
                 .anyMatch(line -> line.matches("SigIgn:.*[13579bdf]"))
@@ -313,14 +311,14 @@ class StopTest extends AgentProcesses {
     void aContainersClientWithoutAStopCommandGetsAWarning() throws Exception {
         member("--while-leader", "--", "sudo", "/usr/bin/docker", "run", "image");
 
-        assertThat(errors()).contains("warning: a container runs on if its client is killed");
+        awaitError("warning: a container runs on if its client is killed");
     }
 
     @Test
     void onOtherSystemsAShellEndsTheCommandOfAnAgentThatWasKilled() throws Exception {
         prefix = List.of("env", "JAVA_TOOL_OPTIONS=-Dos.name=Other");
         Process agent = member("--", "sh", "-c", "sleep 60 | (echo up; cat)");
-        awaitOut("up\n");
+        awaitOutput("up\n");
         await().atMost(TIMEOUT).until(() -> agent.children().count() == 2);
         List<ProcessHandle> command = agent.descendants()
                 .filter(process -> !process.info().commandLine().orElse("").contains("gm-guard"))

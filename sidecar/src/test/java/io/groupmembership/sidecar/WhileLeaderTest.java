@@ -61,10 +61,8 @@ class WhileLeaderTest extends AgentProcesses {
     }
 
     /** The processes that have printed their ids, and are neither gone nor zombies. */
-    private List<ProcessHandle> commandProcesses() throws IOException {
-        return outText()
-                .lines()
-                .filter(line -> line.startsWith("pid "))
+    private List<ProcessHandle> commandProcesses() {
+        return stdout().linesWith("pid ").stream()
                 .flatMap(line -> ProcessHandle.of(Long.parseLong(line.substring(4))).stream())
                 .filter(process -> process.info().command().isPresent())
                 .toList();
@@ -94,9 +92,9 @@ class WhileLeaderTest extends AgentProcesses {
         standby("--stop-time 500ms", STUBBORN);
         view("b", false, true, 17);
         awaitSaid("member payments/a");
-        assertThat(outText()).isEmpty();
+        assertThat(stdout().file()).isEmptyFile();
         lead();
-        awaitOut("token 17");
+        awaitOutput("token 17");
         awaitProcesses(2);
 
         view("a", true, true, 17);
@@ -104,9 +102,11 @@ class WhileLeaderTest extends AgentProcesses {
         awaitAmendment(GIVE_UP);
         assertThat(commandProcesses()).isEmpty();
         view("a", false, true, 20);
-        awaitOut("token 20");
-        assertThat(said()).contains("stopped payments/a token 17\n");
-        assertThat(errors()).isEqualTo("gm join: token 17: the command has not ended in time, and got SIGKILL\n");
+        awaitOutput("token 20");
+        awaitSaid("stopped payments/a token 17\n");
+        awaitError("got SIGKILL");
+        assertThat(errorsSoFar())
+                .containsExactly("gm join: token 17: the command has not ended in time, and got SIGKILL");
     }
 
     @Test
@@ -122,8 +122,8 @@ class WhileLeaderTest extends AgentProcesses {
 
         awaitSaid("fenced");
         assertThat(commandProcesses()).isEmpty();
-        assertThat(outText()).containsOnlyOnce("asked");
-        assertThat(errors()).contains("stopping the command, because no heartbeat has renewed the lease in time");
+        assertThat(stdout().linesWith("asked")).hasSize(1);
+        awaitError("stopping the command, because no heartbeat has renewed the lease in time");
     }
 
     @ParameterizedTest
@@ -162,7 +162,7 @@ class WhileLeaderTest extends AgentProcesses {
         await().during(Duration.ofSeconds(7))
                 .atMost(TIMEOUT)
                 .until(() -> commandProcesses().size() == 1);
-        assertThat(errors()).contains("the command has 3625ms to stop instead of 30s");
+        awaitError("the command has 3625ms to stop instead of 30s");
     }
 
     @Test
@@ -190,7 +190,7 @@ class WhileLeaderTest extends AgentProcesses {
 
         awaitAmendment(GIVE_UP);
         assertThat(commandProcesses()).isEmpty();
-        assertThat(errors()).contains("killing the command, because its launcher has ended");
+        awaitError("killing the command, because its launcher has ended");
     }
 
     @Test
@@ -200,10 +200,7 @@ class WhileLeaderTest extends AgentProcesses {
         awaitProcesses(2);
         awaitSaid("started");
 
-        String started = said().lines()
-                .filter(line -> line.startsWith("started"))
-                .findFirst()
-                .orElseThrow();
+        String started = stderr().linesWith("started payments/a").getFirst();
         ProcessHandle.of(Long.parseLong(started.replaceAll(".* pid ", "")))
                 .orElseThrow()
                 .destroyForcibly();
@@ -220,10 +217,10 @@ class WhileLeaderTest extends AgentProcesses {
         Process agent =
                 standby("", "trap 'echo reloads' HUP; trap 'exit 7' TERM; echo up; while :; do sleep 0.02; done");
         lead();
-        awaitOut("up");
+        awaitOutput("up");
 
         signal(agent, "HUP");
-        awaitOut("reloads");
+        awaitOutput("reloads");
         signal(agent, "TERM");
 
         assertThat(exitCode(agent)).isEqualTo(7);
@@ -258,7 +255,7 @@ class WhileLeaderTest extends AgentProcesses {
         lead();
 
         assertThat(exitCode(agent)).isEqualTo(75);
-        assertThat(outText()).isEmpty();
+        assertThat(stdout().afterExit()).isEmpty();
         // the member's own stream would begin after the other has left
         assertThat(node.watchesSeen())
                 .isNotEmpty()
@@ -283,7 +280,7 @@ class WhileLeaderTest extends AgentProcesses {
         lead();
         awaitSaid("stopped payments/a token 17");
         assertThat(status(port, "GET", "/leader")).isEqualTo(503);
-        assertThat(said()).doesNotContain("not-leading");
+        assertThat(stderr().linesWith("not-leading")).isEmpty();
 
         signal(agent, "TERM");
 
@@ -318,7 +315,7 @@ class WhileLeaderTest extends AgentProcesses {
         awaitAmendment(GIVE_UP);
         assertThat(commandProcesses()).isEmpty();
         assertThat(status(port, "GET", "/serving")).isEqualTo(503);
-        assertThat(errors()).contains("giving up the lead for at least 2 s, because the check fails");
+        awaitError("giving up the lead for at least 2 s, because the check fails");
     }
 
     @Test
@@ -338,6 +335,6 @@ class WhileLeaderTest extends AgentProcesses {
         assertThat(self(port)).contains("\"leader\":false");
         assertThat(status(port, "GET", "/serving")).isEqualTo(503);
         assertThat(status(port, "GET", "/readyz")).isEqualTo(200);
-        assertThat(said()).contains("not-ready payments/a: the check's command exited with 1");
+        awaitSaid("not-ready payments/a: the check's command exited with 1");
     }
 }

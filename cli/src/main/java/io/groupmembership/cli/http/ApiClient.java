@@ -8,6 +8,7 @@ import io.groupmembership.client.http.Failure;
 import io.groupmembership.client.http.NodeCalls;
 import io.groupmembership.client.http.NotServedException;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Transport;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -25,9 +26,13 @@ public final class ApiClient {
      * @param timeout for one {@link #send}, including all attempts
      */
     public ApiClient(Connector connector, List<URI> servers, Duration timeout) {
+        this(connector, connector, servers, timeout);
+    }
+
+    ApiClient(Connector connector, Transport transport, List<URI> servers, Duration timeout) {
         this.connector = connector;
         this.servers = List.copyOf(servers);
-        this.calls = new NodeCalls(connector, this::servers, timeout, NodeCalls.Retry.WHILE_BUSY);
+        this.calls = new NodeCalls(transport, this::servers, timeout, NodeCalls.Retry.WHILE_BUSY);
     }
 
     public List<URI> servers() {

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /** The ports of the nodes of a cluster on this machine. */
 public final class LocalPorts {
     /**
-     * Free ports are chosen from here up, below the range that systems use for outgoing connections.
+     * Free ports are chosen from here up, below those of tests and of outgoing connections.
      * The volumes of old releases in the tests have fixed ports below this one.
      */
     private static final int FREE_FROM = 12_000;
 
     private static final int RANGES = 9;
-    private static final int RANGE_PORTS = 1_000;
+    private static final int RANGE_PORTS = 100;
     private static final int FREE_ATTEMPTS = 200;
 
     /** The first nine nodes have their six ports in one block; the ports of further nodes come after it. */
@@ -45,10 +45,10 @@ public final class LocalPorts {
                 .toList();
     }
 
-    /** Ports that were free just now, for tests and training runs. */
+    /** Ports that were free just now, for training runs. A second call may return the same ports. */
     public static List<NodePorts> free(int nodes) {
         int from = reserveRange() + 1;
-        int to = from + RANGE_PORTS - ROWS * ROW_PORTS;
+        int to = from + RANGE_PORTS - ROW_PORTS;
         for (int attempt = 0; attempt < FREE_ATTEMPTS; attempt++) {
             int base = ThreadLocalRandom.current().nextInt(from, to);
             List<NodePorts> plan = fromBase(base, nodes);
@@ -64,7 +64,7 @@ public final class LocalPorts {
 
     /**
      * Reserves a range of ports for this process by listening on its first port, and returns that port. Without ranges,
-     * parallel tests would take each other's ports, because those of a node that was just killed look free.
+     * parallel runs would take each other's ports, because those of a node that was just killed look free.
      */
     private static synchronized int reserveRange() {
         int start = ThreadLocalRandom.current().nextInt(RANGES);
@@ -77,7 +77,7 @@ public final class LocalPorts {
             }
         }
         if (guard == null) {
-            throw new IllegalStateException("too many tests and training runs at once: at most " + RANGES);
+            throw new IllegalStateException("too many training runs at once: at most " + RANGES);
         }
         return guard.getLocalPort();
     }

@@ -34,10 +34,14 @@ public enum Readiness {
 
     /** Asks {@code /q/health/ready}. */
     public static Readiness probe(Connector connector, URI node) {
+        return probe(connector, node, TIMEOUT_MILLIS);
+    }
+
+    static Readiness probe(Connector connector, URI node, int timeoutMillis) {
         try {
             HttpURLConnection connection = connector.open(node, "/q/health/ready");
-            connection.setConnectTimeout(TIMEOUT_MILLIS);
-            connection.setReadTimeout(TIMEOUT_MILLIS);
+            connection.setConnectTimeout(timeoutMillis);
+            connection.setReadTimeout(timeoutMillis);
             int status = connection.getResponseCode();
             connection.disconnect();
             return status == 200 ? READY : UNREADY;

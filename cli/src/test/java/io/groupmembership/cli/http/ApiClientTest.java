@@ -7,6 +7,8 @@ import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.client.http.Transport;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -15,14 +17,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 final class ApiClientTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** Sends real requests, but lets the test choose the timeout of each attempt. */
+    private record AdjustedTimeouts(BiFunction<URI, Duration, Duration> adjust) implements Transport {
+        @Override
+        public Answer send(URI server, Request request, Duration timeout) throws IOException {
+            return Connector.PLAIN.send(server, request, adjust.apply(server, timeout));
+        }
+
+        @Override
+        public Opened open(URI server, Request request, Duration timeout) throws IOException {
+            return Connector.PLAIN.open(server, request, adjust.apply(server, timeout));
+        }
+    }
 
     private static ApiClient client(Duration timeout, String... servers) {
+        return client(Connector.PLAIN, timeout, servers);
+    }
+
+    private static ApiClient client(Transport transport, Duration timeout, String... servers) {
         return new ApiClient(
-                Connector.PLAIN, List.of(servers).stream().map(URI::create).toList(), timeout);
+                Connector.PLAIN,
+                transport,
+                List.of(servers).stream().map(URI::create).toList(),
+                timeout);
     }
 
     @Test
@@ -40,8 +63,15 @@ final class ApiClientTest {
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
                 CannedServer healthy = CannedServer.json(200, "{}")) {
             String hanging = "http://127.0.0.1:" + silent.getLocalPort();
+            Transport shortensTheHang = new AdjustedTimeouts((server, timeout) -> {
+                if (server.getPort() != silent.getLocalPort()) {
+                    return timeout;
+                }
+                assertThat(timeout).isLessThanOrEqualTo(TIMEOUT.dividedBy(2));
+                return Duration.ofMillis(300);
+            });
             Answer answer =
-                    client(Duration.ofSeconds(2), hanging, healthy.url()).send(Request.get("/v1/groups"));
+                    client(shortensTheHang, TIMEOUT, hanging, healthy.url()).send(Request.get("/v1/groups"));
             assertThat(answer.status()).isEqualTo(200);
         }
     }
@@ -112,8 +142,9 @@ final class ApiClientTest {
     @Test
     void atTheDeadlineTheLastErrorIsReported() {
         try (CannedServer minority = CannedServer.problem(503, "no majority")) {
-            assertThatThrownBy(
-                            () -> client(Duration.ofMillis(300), minority.url()).send(Request.get("/v1/groups")))
+            Transport awaitsTheAnswer = new AdjustedTimeouts((_, _) -> TIMEOUT);
+            assertThatThrownBy(() -> client(awaitsTheAnswer, Duration.ofMillis(300), minority.url())
+                            .send(Request.get("/v1/groups")))
                     .isInstanceOf(CliFailure.class)
                     .hasMessage("no majority");
         }

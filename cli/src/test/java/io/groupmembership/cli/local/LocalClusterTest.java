@@ -13,6 +13,7 @@ import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -195,7 +196,8 @@ final class LocalClusterTest {
 
     @Test
     void nodesStartBecomeReadyDieAndStop() throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.create(data(), LocalPorts.free(3), launch())) {
+        try (LocalCluster cluster =
+                LocalCluster.create(data(), LocalPorts.fromBase(FreePorts.clusterBase(), 3), launch())) {
             // When
             cluster.startAll();
             cluster.awaitReady(READY);
@@ -227,7 +229,9 @@ final class LocalClusterTest {
         ClusterDirectory made = new ClusterDirectory(data());
         Files.createDirectories(made.path());
         made.saveOptions(new SecurityOptions(false, true));
-        made.create(ClusterDirectory.newClusterFile("local", LocalPorts.free(1)), TimingProfile.USUAL);
+        made.create(
+                ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(FreePorts.clusterBase(), 1)),
+                TimingProfile.USUAL);
         try (LocalCluster cluster = LocalCluster.open(data(), launch())) {
             UpPidFile.of(cluster, false).write(made.upFile());
         }
@@ -244,7 +248,8 @@ final class LocalClusterTest {
 
     @Test
     void aNodeThatIsKilledIsStartedAgainAndOneWithADamagedLogIsNot() throws Exception {
-        try (LocalCluster cluster = LocalCluster.create(data(), LocalPorts.free(2), launch())) {
+        try (LocalCluster cluster =
+                LocalCluster.create(data(), LocalPorts.fromBase(FreePorts.clusterBase(), 2), launch())) {
             // Given
             List<String> heard = new CopyOnWriteArrayList<>();
             NodeSupervisor supervisor = new NodeSupervisor(cluster, recorder(heard));
@@ -271,7 +276,8 @@ final class LocalClusterTest {
     @Test
     void aNodeThatRunsOutOfHeapIsStartedAgain() throws Exception {
         NodeLaunch small = launch().with("-Xmx32m", "-XX:+ExitOnOutOfMemoryError");
-        try (LocalCluster cluster = LocalCluster.create(data(), LocalPorts.free(1), small)) {
+        try (LocalCluster cluster =
+                LocalCluster.create(data(), LocalPorts.fromBase(FreePorts.clusterBase(), 1), small)) {
             Files.createFile(data().resolve("node-1/greedy"));
             List<String> heard = new CopyOnWriteArrayList<>();
             NodeSupervisor supervisor = new NodeSupervisor(cluster, recorder(heard));
@@ -287,7 +293,8 @@ final class LocalClusterTest {
 
     @Test
     void aNodeThatRefusesItsSecretsStaysDownAndSaysWhy() throws Exception {
-        try (LocalCluster cluster = LocalCluster.create(data(), LocalPorts.free(1), launch())) {
+        try (LocalCluster cluster =
+                LocalCluster.create(data(), LocalPorts.fromBase(FreePorts.clusterBase(), 1), launch())) {
             // Given
             Files.writeString(data().resolve("secrets"), "1 half");
             List<String> heard = new CopyOnWriteArrayList<>();

@@ -8,7 +8,7 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 
 class LocalPortsTest {
-    private static final int RANGE = 1_000;
+    private static final int RANGE = 100;
 
     @Test
     void noOtherProcessCanTakeTheRangeOfFreePortsThatThisOneUses() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.http.Connector;
+import io.groupmembership.testing.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadinessTest {
     private static Readiness of(String url) {
-        return Readiness.probe(Connector.PLAIN, URI.create(url));
+        return Readiness.probe(Connector.PLAIN, URI.create(url), 60_000);
     }
 
     @Test
@@ -25,10 +26,10 @@ final class ReadinessTest {
 
     @Test
     void aNodeIsSilentIfItOnlyListensAndStartingIfItDoesNotListen() throws Exception {
-        int port;
-        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            port = silent.getLocalPort();
-            assertThat(of("http://127.0.0.1:" + port)).isEqualTo(Readiness.SILENT);
+        int port = FreePorts.next();
+        try (ServerSocket _ = new ServerSocket(port, 5, InetAddress.getLoopbackAddress())) {
+            assertThat(Readiness.probe(Connector.PLAIN, URI.create("http://127.0.0.1:" + port)))
+                    .isEqualTo(Readiness.SILENT);
         }
         assertThat(of("http://127.0.0.1:" + port)).isEqualTo(Readiness.STARTING);
     }

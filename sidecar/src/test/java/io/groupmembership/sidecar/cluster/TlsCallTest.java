@@ -120,7 +120,7 @@ class TlsCallTest {
 
     private void failsWith(ServerSocket to, NodeTransport transport, String words) {
         try (HttpCall call = call(to, transport)) {
-            assertThatThrownBy(() -> call.send(NodeRequest.get("/x"), LONG, Duration.ofSeconds(4)))
+            assertThatThrownBy(() -> call.send(NodeRequest.get("/x"), LONG, LONG))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(words);
         } catch (IOException e) {

@@ -15,15 +15,16 @@ import java.util.stream.IntStream;
  *
  * <p>If the system chose the port (port 0), it could give the same port to an outgoing connection before the server
  * listens. So these ports are below the system's own range, which starts at 32768 on Linux, and above those that
- * {@code gm} chooses for the clusters of tests.
+ * {@code gm} chooses for its training runs.
  *
  * <p>Tests run in several processes at once, and the port of a server that restarts looks free to the others. So each
  * process has blocks of its own: it listens on the first port of each block until it ends.
  */
 public final class FreePorts {
-    private static final int FIRST = 21_000;
-    private static final int BLOCK = 100;
-    private static final int BLOCKS = 110;
+    private static final int FIRST = 13_000;
+    static final int BLOCK = 200;
+    private static final int BLOCKS = 98;
+    private static final int CLUSTER_PORTS = 60;
 
     /** Kept, because a socket without a reference may be closed. */
     private static final List<ServerSocket> GUARDS = new ArrayList<>();
@@ -36,6 +37,11 @@ public final class FreePorts {
     /** Returns a port that is free for TCP and UDP on loopback, and that no test has been given before. */
     public static int next() {
         return row(1);
+    }
+
+    /** Returns the base port for a cluster of up to nine nodes, as {@code gm up --base-port} takes it. */
+    public static int clusterBase() {
+        return row(CLUSTER_PORTS);
     }
 
     /** Returns the first of {@code length} such ports in a row. */

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.ProcessOutput;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,14 +34,15 @@ public final class AgentProcess implements StartedResources.Part {
 
     private final String id;
     private final Process process;
-    private final Path output;
+    private final ProcessOutput output;
     private final Set<ProcessHandle> orphans = ConcurrentHashMap.newKeySet();
     private Optional<Process> outputReader = Optional.empty();
 
-    private AgentProcess(String id, Process process, Path output) {
+    /** @param writer the process that writes the agent's output to the file */
+    private AgentProcess(String id, Process process, Process writer, Path output) {
         this.id = id;
         this.process = process;
-        this.output = output;
+        this.output = new ProcessOutput(writer, output, ProcessCluster.TIMEOUT);
     }
 
     /**
@@ -82,7 +84,7 @@ public final class AgentProcess implements StartedResources.Part {
         List<Process> pipeline = ProcessBuilder.startPipeline(List.of(
                 builder(words, BuildHome.agentJar(), servers, group, id, more),
                 new ProcessBuilder("cat").redirectOutput(output.toFile())));
-        AgentProcess agent = new AgentProcess(id, pipeline.getFirst(), output);
+        AgentProcess agent = new AgentProcess(id, pipeline.getFirst(), pipeline.getLast(), output);
         agent.outputReader = Optional.of(pipeline.getLast());
         return StartedResources.add(agent);
     }
@@ -100,7 +102,8 @@ public final class AgentProcess implements StartedResources.Part {
         Path output = Files.createTempFile(directory, "agent-" + id + "-", ".log");
         ProcessBuilder builder = builder(before, jar, servers, group, id, more).redirectOutput(output.toFile());
         builder.environment().putAll(environment);
-        return StartedResources.add(new AgentProcess(id, builder.start(), output));
+        Process process = builder.start();
+        return StartedResources.add(new AgentProcess(id, process, process, output));
     }
 
     private static ProcessBuilder builder(
@@ -158,7 +161,7 @@ public final class AgentProcess implements StartedResources.Part {
     /** The incarnation that the agent said last that it has; 0 before the first. */
     public long lastIncarnation() throws IOException {
         long last = 0;
-        Matcher matcher = MEMBER.matcher(output());
+        Matcher matcher = MEMBER.matcher(Files.readString(output.file()));
         while (matcher.find()) {
             last = Long.parseLong(matcher.group(1));
         }
@@ -166,16 +169,33 @@ public final class AgentProcess implements StartedResources.Part {
     }
 
     public String output() throws IOException {
-        return Files.readString(output);
+        return Files.readString(output.file());
+    }
+
+    public void awaitOutput(String... texts) {
+        output.await(texts);
+    }
+
+    public String outputAfterExit() {
+        return output.afterExit();
+    }
+
+    /** See {@link ProcessOutput#linesWith}. */
+    public List<String> linesWith(String... texts) {
+        return output.linesWith(texts);
     }
 
     /** The first word of each line of output, except for those about the lead, and about a stream that was slow. */
     List<String> states() throws IOException {
-        return output().lines()
+        return Files.readAllLines(output.file()).stream()
                 .filter(line -> !line.contains("the event stream is behind"))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .filter(word -> !word.endsWith("leading"))
                 .toList();
+    }
+
+    boolean hasAnnounced(long token) {
+        return linesWith(" token ").stream().anyMatch(line -> line.endsWith(" token " + token));
     }
 
     public boolean isAlive() {
@@ -266,6 +286,6 @@ public final class AgentProcess implements StartedResources.Part {
 
     @Override
     public String lastWords() {
-        return FileTail.of(output);
+        return FileTail.of(output.file());
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
@@ -91,7 +90,7 @@ class BackupIT {
     }
 
     private static String[] restore(Path file, Path to) {
-        String base = String.valueOf(LocalPorts.free(3).getFirst().http() - 1);
+        String base = String.valueOf(FreePorts.clusterBase());
         return new String[] {"restore", file.toString(), "--data", to.toString(), "--base-port", base};
     }
 

@@ -72,7 +72,7 @@ class BlockedUdpIT {
                     .until(() -> self(firstApi).get("leaseEndsBoottimeNanos").asLong()
                             > endsNanos + LONGER_THAN_A_REMOVAL.toNanos());
             assertThat(Group.incarnations(group.view())).isEqualTo(incarnations);
-            assertThat(first.output()).doesNotContain("fenced");
+            assertThat(first.linesWith("fenced")).isEmpty();
         } finally {
             block.end();
         }

@@ -3,11 +3,11 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +72,7 @@ class BudgetIT {
             // when
             String backup = directory.resolve("full.gmbackup").toString();
             Path restored = directory.resolve("restored");
-            String basePort = String.valueOf(LocalPorts.free(1).getFirst().http() - 1);
+            String basePort = String.valueOf(FreePorts.clusterBase());
             gm("backup", backup, "--server", cluster.urls());
             cluster.killAll();
             gm("restore", backup, "--data", restored.toString(), "--nodes", "1", "--base-port", basePort);

@@ -60,7 +60,10 @@ final class BystanderAgents {
 
     /** The member of the pair that did not write last. */
     String standby() throws IOException {
-        return agents.getFirst().output().contains(" token " + pair.tokens().getLast() + "\n") ? "m1" : "m0";
+        long token = pair.tokens().getLast();
+        await("an agent that announces token " + token)
+                .until(() -> agents.get(0).hasAnnounced(token) || agents.get(1).hasAnnounced(token));
+        return agents.getFirst().hasAnnounced(token) ? "m1" : "m0";
     }
 
     Journal pair() {

@@ -43,9 +43,7 @@ class CheckIT {
     void aServerLeadsAndIsListedOnlyWhileItAnswers() throws Exception {
         Group group = new Group(cluster, "hanging");
         WebServer a = WebServer.join(directory, cluster, group, "a");
-        await("the check has been refused")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> a.agent().output().contains("\" 404 "));
+        a.agent().awaitOutput("\" 404 ");
         assertThat(group.view().hasNonNull("leader")).isFalse();
         awaitServing(group, List.of(), a);
 
@@ -64,7 +62,8 @@ class CheckIT {
         JsonNode view = group.view();
         assertThat(view.path("leader").asText()).isEqualTo("b");
         assertThat(Group.incarnations(view)).containsEntry("a", a.agent().incarnation());
-        assertThat(a.agent().output()).contains("not-ready hanging/a: ").doesNotContain("removed ");
+        a.agent().awaitOutput("not-ready hanging/a: ");
+        assertThat(a.agent().linesWith("removed ")).isEmpty();
     }
 
     @Test
@@ -103,16 +102,13 @@ class CheckIT {
 
         await("a second run")
                 .atMost(Nodes.TIMEOUT)
-                .until(() -> a.agent()
-                                .output()
-                                .lines()
-                                .filter(line -> line.startsWith("started "))
+                .until(() -> a.agent().linesWith("started broken/a ").stream()
                                 .map(line -> line.substring(0, line.indexOf(" pid ")))
                                 .distinct()
                                 .count()
                         > 1);
 
-        assertThat(a.agent().output()).contains("stopped broken/a token ");
+        a.agent().awaitOutput("stopped broken/a token ");
         awaitServing(group, List.of(), a);
         assertThat(a.probes().get("/leader").status()).isEqualTo(503);
     }

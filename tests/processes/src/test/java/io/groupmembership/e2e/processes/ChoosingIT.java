@@ -68,13 +68,7 @@ class ChoosingIT {
     }
 
     private static void awaitWork(AgentProcess agent) {
-        awaitOutput(agent, "works");
-    }
-
-    private static void awaitOutput(AgentProcess agent, String text) {
-        await(agent.id() + " prints " + text)
-                .atMost(ProcessCluster.TIMEOUT)
-                .until(agent::output, out -> out.contains(text));
+        agent.awaitOutput("works");
     }
 
     @Test
@@ -88,12 +82,12 @@ class ChoosingIT {
         assertThat(gm("lead", "named", "c").out()).isEqualTo("c leads named with token " + c.incarnation() + "\n");
 
         awaitWork(c);
-        awaitOutput(a, "stopped named/a");
-        assertThat(b.output()).doesNotContain("leading");
+        a.awaitOutput("stopped named/a");
+        assertThat(b.linesWith("leading")).isEmpty();
         assertThat(gm("history", "named", "--leaders").out()).contains("handed over the lead on request");
         assertThat(gm("drain", "named", "c", "--wait").out())
                 .isEqualTo("c is drained: it neither leads nor owns a shard\n");
-        awaitOutput(c, "not-leading named/c");
+        c.awaitOutput("not-leading named/c");
         GmRun refused = gm("lead", "named", "c");
         assertThat(refused.status()).isEqualTo(4);
         assertThat(refused.err()).contains("can't lead now: it is drained");
@@ -102,8 +96,9 @@ class ChoosingIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void theBestMemberIsNextAndTakesTheLeadBackIfThePolicySaysSo() throws Exception {
-        await().atMost(ProcessCluster.TIMEOUT.multipliedBy(2)).until(preferred::output, out -> out.contains("works"));
-        assertThat(passedOver.output()).doesNotContain("leading");
+        await().atMost(ProcessCluster.TIMEOUT.multipliedBy(2))
+                .until(() -> !preferred.linesWith("works").isEmpty());
+        assertThat(passedOver.linesWith("leading")).isEmpty();
     }
 
     @Test

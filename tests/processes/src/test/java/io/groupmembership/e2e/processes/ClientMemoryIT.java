@@ -9,6 +9,7 @@ import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -79,7 +80,7 @@ class ClientMemoryIT {
                         "-XX:MaxDirectMemorySize=192m",
                         "-Dgm.caller-rate=1000000",
                         "-Dgm.address-rate=1000000");
-        cluster = LocalCluster.create(directory, LocalPorts.free(1), launch);
+        cluster = LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), 1), launch);
         Files.writeString(cluster.directory().policyFile(), """
                 tokens: [{name: all, sha256: %s}]
                 rules: [{users: [all], verbs: ['*'], resources: ['*'], namespaces: ['*']}]

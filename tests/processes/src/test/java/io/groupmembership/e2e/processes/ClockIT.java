@@ -59,7 +59,7 @@ class ClockIT {
             }
         }
 
-        assertThat(member.output()).doesNotContain("fenced");
+        assertThat(member.linesWith("fenced")).isEmpty();
         assertThat(fleet.fencings()).isZero();
         assertThat(member.incarnation()).isEqualTo(incarnation);
     }
@@ -75,8 +75,7 @@ class ClockIT {
 
         await("it is a member again")
                 .atMost(ProcessCluster.TIMEOUT)
-                .until(() -> sleeper.output()
-                                .lines()
+                .until(() -> sleeper.linesWith("member ").stream()
                                 .filter(line -> line.startsWith("member "))
                                 .count()
                         == 2);

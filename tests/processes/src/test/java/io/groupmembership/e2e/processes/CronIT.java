@@ -142,7 +142,7 @@ class CronIT {
         assertThat(job.startOn("m2").exitStatus()).isEqualTo(SKIPPED);
 
         assertThat(job.runs()).containsExactly("m1");
-        assertThat(first.output()).doesNotContain("stopped ", "not-leading ");
+        assertThat(first.linesWith("stopped ", "not-leading ")).isEmpty();
         assertThat(first.isAlive()).isTrue();
     }
 

@@ -146,7 +146,7 @@ class DisconnectedMembersIT {
         }
         trials.add("room-after-a-refusal", trial -> {
             AgentProcess a = trial.startWriter("a");
-            trial.awaitThat("a is refused", () -> a.output().contains("is full"));
+            a.awaitOutput("is full");
             return () -> {
                 for (int i = 0; i < 100; i++) {
                     assertThat(trial.node().delete(fillers.remove().path()).status())
@@ -211,7 +211,7 @@ class DisconnectedMembersIT {
             return () -> {
                 awaitNodes.take();
                 trial.awaitWorker(b);
-                trial.awaitThat("the run is over", () -> a.output().contains("\nstopped "));
+                a.awaitOutput("\nstopped ");
             };
         });
         cluster.killAll();

@@ -9,6 +9,7 @@ import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
+import io.groupmembership.testing.ProcessOutput;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -151,7 +152,8 @@ class FrameworksIT {
         group.awaitNextLeader();
         await("no further call")
                 .during(Duration.ofSeconds(3))
-                .untilAsserted(() -> assertThat(application.output()).containsOnlyOnce("sending the report"));
+                .untilAsserted(() -> assertThat(application.output().linesWith("sending the report"))
+                        .hasSize(1));
         application.end();
     }
 
@@ -210,13 +212,12 @@ class FrameworksIT {
                     .isTrue();
         }
 
-        String output() throws IOException {
-            return Files.readString(log);
+        ProcessOutput output() {
+            return new ProcessOutput(process, log, START_TIMEOUT);
         }
 
-        void awaitOutput(String text) throws IOException {
-            await(text).atMost(START_TIMEOUT).until(() -> output().contains(text) || !process.isAlive());
-            assertThat(output()).contains(text);
+        void awaitOutput(String text) {
+            output().await(text);
         }
 
         @Override

@@ -3,12 +3,12 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ class FullClusterSoak {
     @TempDir
     Path directory;
 
-    private final int basePort = LocalPorts.free(5).getFirst().http() - 1;
+    private final int basePort = FreePorts.clusterBase();
     private final List<String> table = new ArrayList<>();
     private List<Integer> running = List.of(1, 2, 3);
     private String cluster = "data";

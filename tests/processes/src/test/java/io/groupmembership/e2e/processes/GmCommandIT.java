@@ -1,7 +1,6 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +8,7 @@ import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.URI;
@@ -60,7 +60,7 @@ class GmCommandIT {
 
     @BeforeAll
     static void up() throws Exception {
-        List<NodePorts> ports = LocalPorts.free(3);
+        List<NodePorts> ports = LocalPorts.fromBase(FreePorts.clusterBase(), 3);
         basePort = ports.getFirst().http() - 1;
         nodes = ports.stream()
                 .map(node -> new NodeApi(URI.create("http://127.0.0.1:" + node.http())))
@@ -169,9 +169,7 @@ class GmCommandIT {
             assertThat(done("nodes")).contains("node-1", "node-2", "node-3", "leader", "follower");
             GmRun.Running watch =
                     GmRun.start(directory, environment(), "watch", "plain", "--events", "2", "-o", "json");
-            await("the watch has begun")
-                    .atMost(ProcessCluster.TIMEOUT)
-                    .until(() -> watch.outText().lines().count() == 1);
+            watch.awaitOutput("\n");
 
             ends.close();
 

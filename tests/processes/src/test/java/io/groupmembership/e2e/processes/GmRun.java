@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.ProcessOutput;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * One run of {@code ./gm}: it never builds, and knows no more of its surroundings than a test tells it.
@@ -48,11 +50,19 @@ public record GmRun(int status, String out, String err) {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("gm " + arguments + " does not end");
             }
-            return new GmRun(process.exitValue(), outText(), Files.readString(err, StandardCharsets.UTF_8));
+            return new GmRun(process.exitValue(), output().afterExit(), Files.readString(err, StandardCharsets.UTF_8));
         }
 
-        String outText() throws IOException {
-            return Files.readString(out, StandardCharsets.UTF_8);
+        void awaitOutput(String text) {
+            output().await(text);
+        }
+
+        void awaitOutput(Pattern pattern) {
+            output().await(pattern.pattern(), pattern.asPredicate());
+        }
+
+        private ProcessOutput output() {
+            return new ProcessOutput(process, out, ProcessCluster.TIMEOUT);
         }
 
         @Override

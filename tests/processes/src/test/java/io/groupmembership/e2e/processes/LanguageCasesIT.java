@@ -111,9 +111,7 @@ class LanguageCasesIT extends Scenarios {
 
         drain("a", true);
 
-        await("the failure is logged")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> a.errors().contains("can't be stopped"));
+        a.errors().await("can't be stopped");
         assertStandsBy(b);
     }
 
@@ -286,7 +284,7 @@ class LanguageCasesIT extends Scenarios {
                 probe(new Settings(language, Kind.SHARDS, Manner.CLEAN, 65_537, List.of()), FreePorts.next());
 
         assertThat(probe.exitStatus()).isNotZero();
-        assertThat(probe.errors()).contains("must be 1 to 65536", "not 65537");
+        assertThat(probe.errors().afterExit()).contains("must be 1 to 65536", "not 65537");
     }
 
     @ParameterizedTest
@@ -296,7 +294,7 @@ class LanguageCasesIT extends Scenarios {
         ProbeProcess probe = probe(new Settings(language, Kind.LEAD, Manner.CLEAN, 1, environment), FreePorts.next());
 
         assertThat(probe.exitStatus()).isNotZero();
-        assertThat(probe.errors()).contains("start gm join with --listen");
+        assertThat(probe.errors().afterExit()).contains("start gm join with --listen");
     }
 
     static List<Arguments> functionsThatACallDoesNotRun() {
@@ -350,7 +348,7 @@ class LanguageCasesIT extends Scenarios {
             ProbeProcess probe = probe(new Settings(language, Kind.LEAD, Manner.CLEAN), url);
 
             assertThat(probe.exitStatus()).isNotZero();
-            assertThat(probe.errors()).contains("the agent's URL must look like", url);
+            assertThat(probe.errors().afterExit()).contains("the agent's URL must look like", url);
         }
     }
 
@@ -361,6 +359,6 @@ class LanguageCasesIT extends Scenarios {
         ProbeProcess probe = join("a", language, Kind.JOB, Manner.CRASHING).probe();
 
         assertThat(probe.awaitStart(2)).isEqualTo(probe.awaitStart(1));
-        assertThat(probe.errors()).contains("the work has crashed");
+        probe.errors().await("the work has crashed");
     }
 }

@@ -180,9 +180,7 @@ class LanguageWorkIT extends Scenarios {
                             .awaitStart(1))
                     .isEqualTo(17);
 
-            await("the error")
-                    .atMost(Nodes.TIMEOUT)
-                    .until(() -> named.errors().contains("the job report can't run: upgrade the agent"));
+            named.errors().await("the job report can't run: upgrade the agent");
             assertStandsBy(named);
         } finally {
             agent.stop(0);
@@ -251,10 +249,10 @@ class LanguageWorkIT extends Scenarios {
         ProbeProcess a = probe(new Settings(language, Kind.JOB, Manner.CLEAN), port);
         long first = a.awaitStart(1);
         ProbeProcess b = join("b", language, Kind.JOB, Manner.CLEAN).probe();
-        await("the command").atMost(Nodes.TIMEOUT).until(() -> agent.output().contains("running"));
+        agent.awaitOutput("running");
 
         agent.terminate();
-        await("the signal").atMost(Nodes.TIMEOUT).until(() -> agent.output().contains("signalled"));
+        agent.awaitOutput("signalled");
         JsonNode view = group.awaitView(
                 "a is not ready", one -> !one.at("/members/0/ready").asBoolean(true));
         assertThat(view.at("/members/0/drained").asBoolean()).isFalse();

@@ -178,7 +178,7 @@ class LeadIT {
 
         assertThat(b.nextGain().atNanos()).isGreaterThan(promised);
         assertThat(a.agent.exitStatus()).isZero();
-        assertThat(a.agent.output()).contains("leading stopped/a token ", "not-leading stopped/a token ");
+        assertThat(a.agent.outputAfterExit()).contains("leading stopped/a token ", "not-leading stopped/a token ");
         assertThat(group.awaitRemoval("a").get("reason").asText()).isEqualTo("evicted");
     }
 
@@ -187,7 +187,7 @@ class LeadIT {
         Group group = new Group(cluster, "ended").withPolicy(ENDLESS);
         Member a = new Member(group, "a", cluster.urls(), "--", "sh", "-c", "echo running; exec sleep 600");
         Member b = new Member(group, "b").listening();
-        await().atMost(TIMEOUT).until(() -> a.agent.output().contains("running"));
+        a.agent.awaitOutput("running");
         a.promisedUntil();
 
         a.agent.terminate();
@@ -271,8 +271,7 @@ class LeadIT {
         a.amend(Map.of("drained", true));
 
         assertThat(b.nextGain().token()).isEqualTo(b.agent.incarnation());
-        await().atMost(TIMEOUT)
-                .until(b.agent::output, out -> out.contains("the event stream is behind the heartbeats"));
+        b.agent.awaitOutput("the event stream is behind the heartbeats");
     }
 
     @Test

@@ -99,7 +99,7 @@ class MembersIT {
         joined.keySet().removeAll(List.of("w-0", "w-1", "w-2", "w-3"));
         assertThat(Group.incarnations(rest)).isEqualTo(joined);
         assertThat(agents.get(2).exitStatus()).isZero();
-        assertThat(agents.get(2).output()).contains("left workers/w-2");
+        assertThat(agents.get(2).outputAfterExit()).contains("left workers/w-2");
         for (String left : List.of("w-2", "w-3")) {
             assertThat(group.awaitRemoval(left).get("reason").asText()).isEqualTo("left");
         }
@@ -139,7 +139,7 @@ class MembersIT {
         // then
         assertThat(third.incarnation()).isGreaterThan(after);
         assertThat(third.exitStatus()).isEqualTo(7);
-        assertThat(third.output()).contains("runs as " + third.incarnation());
+        assertThat(third.outputAfterExit()).contains("runs as " + third.incarnation());
         assertThat(group.awaitRemoval("p").get("reason").asText()).isEqualTo("left");
         assertThat(group.view().get("members")).isEmpty();
     }
@@ -156,7 +156,7 @@ class MembersIT {
 
         long after = sleeper.incarnationAfter(before);
         group.awaitView("the sleeper again", view -> Group.incarnations(view).equals(Map.of("s", after)));
-        assertThat(sleeper.output()).contains("removed sleepers/s incarnation " + before);
+        sleeper.awaitOutput("removed sleepers/s incarnation " + before);
     }
 
     @Test
@@ -169,7 +169,7 @@ class MembersIT {
         long after = second.incarnation();
         assertThat(after).isGreaterThan(twins.firstIncarnation());
         assertThat(first.exitStatus()).isEqualTo(3);
-        assertThat(first.output()).contains("reason replaced");
+        assertThat(first.outputAfterExit()).contains("reason replaced");
         JsonNode view = group.awaitView(
                 "the second alone", shown -> Group.incarnations(shown).equals(Map.of("t", after)));
         assertThat(group.awaitRemoval("t").get("reason").asText()).isEqualTo("replaced");
@@ -185,9 +185,7 @@ class MembersIT {
         // given
         Group group = impatient.group();
         AgentProcess second = impatient.second();
-        await("the second waits for its place")
-                .atMost(ProcessCluster.TIMEOUT)
-                .until(() -> second.output().contains("waiting until the lease of another process"));
+        second.awaitOutput("waiting until the lease of another process");
 
         // when
         second.terminate();

@@ -118,9 +118,7 @@ class MinorityIT {
         await("GroupWatch at another node")
                 .atMost(ProcessCluster.TIMEOUT)
                 .until(() -> moving.view().orElseThrow().view() == newest);
-        await("gm watch at another node")
-                .atMost(ProcessCluster.TIMEOUT)
-                .until(() -> command.outText().contains("\"view\":" + newest + ","));
+        command.awaitOutput("\"view\":" + newest + ",");
 
         // when
         cut.forEach(PacketFilter::end);
@@ -137,9 +135,7 @@ class MinorityIT {
         String servers = nodes.stream().map(URI::toString).collect(Collectors.joining(","));
         GmRun.Running command =
                 GmRun.start(directory, Map.of(), "watch", group.name(), "-o", "json", "--server", servers);
-        await("the first view of gm watch")
-                .atMost(ProcessCluster.TIMEOUT)
-                .until(() -> !command.outText().isEmpty());
+        command.awaitOutput("\n");
         return command;
     }
 

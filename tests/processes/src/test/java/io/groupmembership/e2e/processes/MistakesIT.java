@@ -11,6 +11,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.ProcessOutput;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,13 +38,13 @@ class MistakesIT {
     @TempDir
     private Path directory = Path.of("");
 
-    private final int port = FreePorts.row(60);
+    private final int port = FreePorts.clusterBase();
     private final String server = "http://127.0.0.1:" + port;
     private final NodeApi api = new NodeApi(URI.create(server));
 
     private record Node(Process process, Path log) implements StartedResources.Part {
-        String said() throws IOException {
-            return Files.readString(log);
+        ProcessOutput output() {
+            return new ProcessOutput(process, log, Nodes.TIMEOUT);
         }
 
         int exitStatus() throws InterruptedException {
@@ -126,7 +128,7 @@ class MistakesIT {
         for (int round = 0; round < 2; round++) {
             Node second = start(port + 1, Map.of());
             assertThat(second.exitStatus()).isEqualTo(3);
-            assertThat(second.said()).contains("is in use by another process");
+            assertThat(second.output().afterExit()).contains("is in use by another process");
             Files.deleteIfExists(data().resolve("node.lock"));
         }
 
@@ -135,7 +137,8 @@ class MistakesIT {
         try (ServerSocket _ = new ServerSocket(port + 40, 1, InetAddress.getLoopbackAddress())) {
             Node withoutPort = start(port, Map.of());
             assertThat(withoutPort.exitStatus()).isEqualTo(3);
-            assertThat(withoutPort.said().lines().toList().getLast()).contains("admin port 127.0.0.1:" + (port + 40));
+            assertThat(withoutPort.output().afterExit().lines().toList().getLast())
+                    .contains("admin port 127.0.0.1:" + (port + 40));
         }
         start(port, Map.of());
         awaitReady();
@@ -203,7 +206,7 @@ class MistakesIT {
         Node node = startFormed(Map.of("GM_POLICY_FILE", "deny-all.yaml", "GM_ACCES", "policy"));
         String[] mistakes = {"gm.policy-file has no effect", "GM_ACCES is unknown", "known one is GM_ACCESS"};
 
-        assertThat(node.said()).contains(mistakes);
+        node.output().await(mistakes);
         assertThat(gm("check").out()).contains(mistakes).doesNotContain("chmod");
 
         Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -221,9 +224,8 @@ class MistakesIT {
         Map<String, String> environment = Map.of("GM_SERVER", server);
         GmRun.Running keys = GmRun.start(directory, environment, "kv", "watch", "--prefix", "config/");
         GmRun.Running views = GmRun.start(directory, environment, "watch", "web");
-        await().atMost(Nodes.TIMEOUT)
-                .until(() ->
-                        keys.outText().contains("config/b") && !views.outText().isEmpty());
+        keys.awaitOutput("config/b");
+        views.awaitOutput("\n");
         List<Long> watchers = List.of(keys.process().pid(), views.process().pid());
 
         Signal.STOP.to(watchers);
@@ -238,10 +240,9 @@ class MistakesIT {
         }
         Signal.CONT.to(watchers);
 
-        await().atMost(Nodes.TIMEOUT).untilAsserted(() -> {
-            assertThat(keys.outText()).containsPattern("config/a .* new").contains("delete   config/b");
-            assertThat(views.outText()).containsPattern("reset: .*new");
-        });
+        keys.awaitOutput(Pattern.compile("config/a .* new"));
+        keys.awaitOutput("delete   config/b");
+        views.awaitOutput(Pattern.compile("reset: .*new"));
         System.out.println(keys.lastWords() + views.lastWords());
     }
 }

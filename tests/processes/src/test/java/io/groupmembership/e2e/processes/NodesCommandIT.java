@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
@@ -14,6 +13,7 @@ import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -88,8 +88,7 @@ class NodesCommandIT {
 
     @BeforeEach
     void up() throws Exception {
-        List<NodePorts> ports = LocalPorts.free(9);
-        basePort = ports.getFirst().http() - 1;
+        basePort = FreePorts.clusterBase();
         up = StartedResources.add(new Up(directory, data()));
         upAgain();
     }
@@ -332,7 +331,7 @@ class NodesCommandIT {
     void aCommandThatIsKilledBetweenStepsIsCompletedByTheNext() throws Exception {
         // given
         GmRun.Running add = GmRun.start(directory, Map.of(), nodes("add", "node-4"));
-        await("the first step").atMost(Nodes.TIMEOUT).until(() -> add.outText().contains("start node-4"));
+        add.awaitOutput("start node-4");
 
         // when
         add.end();
@@ -344,9 +343,7 @@ class NodesCommandIT {
 
         // when
         GmRun.Running remove = GmRun.start(directory, Map.of(), nodes("remove", "node-4"));
-        await("the second step")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> remove.outText().contains("remove node-4"));
+        remove.awaitOutput("remove node-4");
         remove.end();
         remove.process().waitFor();
 

@@ -88,15 +88,18 @@ class OutlastIT {
         // until the lease from before the outage is over
         await().during(Duration.ofSeconds(35))
                 .atMost(OUTAGE)
-                .until(() -> !(leader.agent().output() + owner.output()).matches("(?s).*(stopp|fenced).*"));
+                .until(() -> leader.agent().linesWith("stopp", "fenced").isEmpty()
+                        && owner.linesWith("stopp", "fenced").isEmpty());
         assertThat(writers.journal().tokens()).containsExactly(leader.token());
         assertThat(writers.journal().alive(leader.token())).hasSize(1);
         assertThat(Group.incarnations(writers.group().view())).isEqualTo(Group.incarnations(before));
         assertThat(count(owner, "started ")).isEqualTo(2);
     }
 
-    private static long count(AgentProcess agent, String beginning) throws IOException {
-        return agent.output().lines().filter(line -> line.startsWith(beginning)).count();
+    private static long count(AgentProcess agent, String beginning) {
+        return agent.linesWith(beginning).stream()
+                .filter(line -> line.startsWith(beginning))
+                .count();
     }
 
     /** Each wait is limited to less than half of the lease. */

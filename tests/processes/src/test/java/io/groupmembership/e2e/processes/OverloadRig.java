@@ -45,7 +45,8 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
 
     /** @param agents the root of the build whose agents run */
     OverloadRig(Path directory, NodeLaunch launch, Path agents, int members) throws Exception {
-        nodes = LocalCluster.create(directory.resolve("cluster"), LocalPorts.free(3), launch);
+        nodes = LocalCluster.create(
+                directory.resolve("cluster"), LocalPorts.fromBase(FreePorts.clusterBase(), 3), launch);
         try {
             nodes.useTls();
             if (launch.nodeJar().startsWith(BuildHome.PATH)) {

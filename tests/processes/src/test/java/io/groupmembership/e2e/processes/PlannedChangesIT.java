@@ -169,7 +169,7 @@ class PlannedChangesIT {
         return () -> {
             assertThat(trial.node().delete(trial.group().member("a")).status()).isEqualTo(202);
             trial.awaitWorker(b);
-            trial.awaitThat("the run is over", () -> a.output().contains("\nstopped "));
+            a.awaitOutput("\nstopped ");
         };
     }
 

@@ -6,6 +6,7 @@ import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.ProcessOutput;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -156,8 +157,8 @@ final class ProbeProcess implements StartedResources.Part {
                 .toList());
     }
 
-    String errors() throws IOException {
-        return Files.readString(errors);
+    ProcessOutput errors() {
+        return new ProcessOutput(process, errors, Nodes.TIMEOUT);
     }
 
     int exitStatus() throws InterruptedException {

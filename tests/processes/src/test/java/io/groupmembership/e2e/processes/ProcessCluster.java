@@ -10,6 +10,7 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -52,7 +53,8 @@ final class ProcessCluster implements Nodes, StartedResources.Part {
         NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH)
                 .with(SMALL.toArray(String[]::new))
                 .with(settings);
-        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        return StartedResources.add(new ProcessCluster(
+                LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), NODES), launch)));
     }
 
     /**
@@ -82,14 +84,16 @@ final class ProcessCluster implements Nodes, StartedResources.Part {
         NodeLaunch launch = NodeLaunch.ofHome(home)
                 .with(SMALL.toArray(String[]::new))
                 .with("-Xmx1g", NodeMemoryUsage.LOG_TRANSFERS);
-        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        return StartedResources.add(new ProcessCluster(
+                LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), NODES), launch)));
     }
 
     /** Makes a cluster with the default times, whose nodes accept a {@link Debugger}. */
     static ProcessCluster debugged(Path directory) throws IOException {
         NodeLaunch launch =
                 NodeLaunch.ofHome(BuildHome.PATH).with("-Xmx192m", "-XX:TieredStopAtLevel=1", Debugger.OPTION);
-        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        return StartedResources.add(new ProcessCluster(
+                LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), NODES), launch)));
     }
 
     /** Makes a cluster whose nodes run on this java program. */
@@ -97,7 +101,8 @@ final class ProcessCluster implements Nodes, StartedResources.Part {
         NodeLaunch usual = NodeLaunch.ofHome(BuildHome.PATH).with(SMALL.toArray(String[]::new));
         NodeLaunch launch = new NodeLaunch(
                 java, usual.nodeJar(), usual.jvmArguments(), usual.aotCache(), usual.extraJvmArguments());
-        return StartedResources.add(new ProcessCluster(LocalCluster.create(directory, LocalPorts.free(NODES), launch)));
+        return StartedResources.add(new ProcessCluster(
+                LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), NODES), launch)));
     }
 
     ProcessCluster startAll() throws IOException, InterruptedException {

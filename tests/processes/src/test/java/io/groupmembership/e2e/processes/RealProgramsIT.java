@@ -142,7 +142,7 @@ class RealProgramsIT {
                             .atMost(ProcessCluster.TIMEOUT)
                             .until(() -> read("work").size() > busyLines);
                     assertThat(read("work").get(busyLines))
-                            .as("%s: %s", row, leader.process.output())
+                            .as("%s: %s", row, leader.process.lastWords())
                             .isEqualTo("done");
                 }
                 leader.process.kill();

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +151,7 @@ class ReleasedStateIT {
 
     private Path restore(String commit) throws Exception {
         Path to = directory.resolve("restored");
-        String base = String.valueOf(LocalPorts.free(3).getFirst().http() - 1);
+        String base = String.valueOf(FreePorts.clusterBase());
         GmRun run = GmRun.of(
                 directory,
                 Map.of(),

@@ -53,10 +53,6 @@ class SeatsIT {
         return agent;
     }
 
-    private static void awaitOutput(AgentProcess agent, String line) {
-        await(line).atMost(Nodes.TIMEOUT).until(() -> agent.output().contains(line));
-    }
-
     @Test
     void aFrozenLeaderIsRemovedByTwoSeatsAndIsFencedWhenItGoesOn() throws Exception {
         Group group = new Group(cluster, "frozen").withPolicy(Map.of("intervalMillis", 250, "misses", 6));
@@ -65,7 +61,7 @@ class SeatsIT {
         long incarnation = leader.incarnation();
 
         leader.signal(Signal.STOP);
-        awaitOutput(next, "\nleading ");
+        next.awaitOutput("\nleading ");
         leader.signal(Signal.CONT);
 
         JsonNode removal = group.awaitRemoval("a");
@@ -139,7 +135,7 @@ class SeatsIT {
         first.exitStatus();
 
         // the same name gets the same monitor
-        awaitOutput(join(group, "a", monitor), "monitor " + monitor);
+        join(group, "a", monitor).awaitOutput("monitor " + monitor);
 
         group.awaitView(
                 "another monitor",

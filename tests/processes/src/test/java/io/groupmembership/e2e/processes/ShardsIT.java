@@ -310,12 +310,12 @@ class ShardsIT {
     @Test
     void anAgentSaysThatItsGroupHasNoShardsAndWaitsForThem() throws Exception {
         Path log = commands(new Group(cluster, "late"), "a");
-        await().atMost(Nodes.TIMEOUT).until(() -> agent("a").output().contains("the group has no shards"));
+        agent("a").awaitOutput("the group has no shards");
 
         assertThat(gm("shards", "late", "--count", "2").status()).isZero();
 
         awaitCommands(log, "a", 2);
-        assertThat(agent("a").output()).containsOnlyOnce("the group has no shards");
+        assertThat(agent("a").linesWith("the group has no shards")).hasSize(1);
     }
 
     @Test

@@ -72,7 +72,7 @@ class StopTimeIT {
 
         for (int i = 0; i < GROUPS; i++) {
             Run run = runs.get(i);
-            assertThat(run.agent().output()).doesNotContain("stopped ", "not-leading ");
+            assertThat(run.agent().linesWith("stopped ", "not-leading ")).isEmpty();
             assertThat(groups.get(i).journal().alive(run.token())).hasSize(1);
         }
         groups.forEach(Writers::end);
@@ -88,9 +88,7 @@ class StopTimeIT {
         // a lease of 5.8 s, of which 4.8 s are left when the next heartbeat is due
         writers.group().withPolicy(Map.of("intervalMillis", 1_000, "misses", 7));
 
-        await("the agent says so")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> first.agent().output().contains("to stop instead of 5s"));
+        first.agent().awaitOutput("to stop instead of 5s");
         Run leader = writers.awaitRun(0, 1);
         awaitLeasesBeyond(DEFAULT_LEASE, List.of(leader));
         assertThat(writers.journal().warnedRuns()).doesNotContain(leader.token());
@@ -106,7 +104,7 @@ class StopTimeIT {
         AgentProcess agent = writers.join("a", "plain", "--stop-time", "8s").agent();
 
         assertThat(agent.exitStatus()).isEqualTo(2);
-        assertThat(agent.output()).contains("--stop-time");
+        assertThat(agent.outputAfterExit()).contains("--stop-time");
         assertThat(writers.journal().lines()).isEmpty();
         assertThat(cluster.apis().getFirst().get(writers.group().path()).json().path("members"))
                 .isEmpty();
@@ -121,10 +119,8 @@ class StopTimeIT {
         Member usual = writers.join("b", "plain");
         writers.awaitMembers();
 
-        await("a warning")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> tight.agent().output().contains("warning"));
-        assertThat(usual.agent().output()).doesNotContain("warning");
+        tight.agent().awaitOutput("warning");
+        assertThat(usual.agent().linesWith("warning")).isEmpty();
     }
 
     /** Waits until each has a lease that ends later than this long from now, which takes further heartbeats. */

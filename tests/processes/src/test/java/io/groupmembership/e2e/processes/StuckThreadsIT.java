@@ -104,7 +104,7 @@ class StuckThreadsIT {
 
         await("it is ready again").atMost(Nodes.TIMEOUT).until(() -> cluster.isReady(stuck));
         for (AgentProcess agent : agents) {
-            assertThat(agent.output()).doesNotContain("fenced", "removed");
+            assertThat(agent.linesWith("fenced", "removed")).isEmpty();
         }
     }
 

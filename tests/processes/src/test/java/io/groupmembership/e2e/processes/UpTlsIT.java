@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.cli.local.LocalPorts;
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ class UpTlsIT {
 
     @BeforeAll
     static void up() throws Exception {
-        List<NodePorts> ports = LocalPorts.free(3);
+        List<NodePorts> ports = LocalPorts.fromBase(FreePorts.clusterBase(), 3);
         basePort = ports.getFirst().http() - 1;
         servers = ports.stream().map(node -> "https://127.0.0.1:" + node.http()).collect(Collectors.joining(","));
         StartedResources.add(new Up(data()));
@@ -116,7 +117,7 @@ class UpTlsIT {
 
         assertThat(agent.incarnation()).isPositive();
         assertThat(done("members", "encrypted")).contains("a ");
-        await().atMost(ProcessCluster.TIMEOUT).until(() -> watch.outText().contains("\"encrypted\""));
+        watch.awaitOutput("\"encrypted\"");
         watch.end();
         agent.terminate();
         assertThat(agent.exitStatus()).isZero();
@@ -149,7 +150,7 @@ class UpTlsIT {
                 .contains("https://");
         AgentProcess agent = AgentProcess.join(
                 directory, Map.of("GM_CA", other.resolve("ca.crt").toString()), servers, "encrypted", "stranger");
-        await().atMost(ProcessCluster.TIMEOUT).until(() -> agent.output().contains("none of the CAs in"));
+        agent.awaitOutput("none of the CAs in");
         agent.kill();
     }
 

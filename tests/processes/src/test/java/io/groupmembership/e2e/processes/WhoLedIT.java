@@ -39,29 +39,25 @@ class WhoLedIT {
         return GmRun.start(directory, Map.of("GM_SERVER", cluster.url("node-1").toString(), "TZ", "UTC"), arguments);
     }
 
-    private static void says(GmRun.Running running, String text) {
-        await(text).atMost(ProcessCluster.TIMEOUT).until(running::outText, out -> out.contains(text));
-    }
-
     @Test
     void aDrainAndACrashAreToldAndStayOnRecord() throws Exception {
         // given
         new Group(cluster, "jobs").withPolicy(Group.QUICK);
         GmRun.Running watch = start("watch", "jobs");
-        says(watch, "0 members");
+        watch.awaitOutput("0 members");
         start("join", "jobs", "--id", "a", "--while-leader", "--", "tail", "-f", "/dev/null");
-        says(watch, "a joined; a leads");
+        watch.awaitOutput("a joined; a leads");
         GmRun.Running second = start("join", "jobs", "--id", "b", "--while-leader", "--", "tail", "-f", "/dev/null");
-        says(watch, "b joined");
+        watch.awaitOutput("b joined");
         assertThat(gm("members", "jobs").out()).containsPattern("a .* leading").containsPattern("b .* standing by");
         Instant whileALed = Instant.now();
 
         // when
         gm("drain", "jobs", "a");
-        says(watch, "a was drained");
-        says(watch, "a gave up the lead; b leads");
+        watch.awaitOutput("a was drained");
+        watch.awaitOutput("a gave up the lead; b leads");
         second.end();
-        says(watch, "b crashed; nobody leads");
+        watch.awaitOutput("b crashed; nobody leads");
 
         // then
         GmRun leaders = gm("history", "jobs", "--leaders");

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
@@ -97,12 +98,15 @@ final class Writers implements StartedResources.Part {
                 .until(
                         () -> journal.tokens().stream().reduce(0L, Math::max),
                         latest -> latest > afterToken && processesOf(latest) >= processes);
-        for (Member member : members) {
-            if (member.agent.output().contains(" token " + token + "\n")) {
-                return new Run(member, token);
-            }
-        }
-        throw new AssertionError("no agent has announced token " + token);
+        return await("an agent that announces token " + token)
+                .atMost(Nodes.TIMEOUT)
+                .until(
+                        () -> members.stream()
+                                .filter(member -> member.agent.hasAnnounced(token))
+                                .findFirst(),
+                        Optional::isPresent)
+                .map(member -> new Run(member, token))
+                .orElseThrow();
     }
 
     private int processesOf(long token) {
