@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a member's heartbeat key can do while the API server is away, and that it does nothing otherwise. */
 @QuarkusTest
-@TestProfile(OutageApiTest.ProductionTimeout.class)
+@TestProfile(KubernetesNode.class)
 @Tag("essential")
 class OutageApiTest {
     private static final int HANGS = 0;
@@ -50,14 +49,6 @@ class OutageApiTest {
     private final String group = "/v1/namespaces/shop/groups/" + name;
     private Agent a;
     private Agent b;
-
-    /** The node has to give up on an API server that hangs. */
-    public static final class ProductionTimeout extends KubernetesNode {
-        @Override
-        public Set<Class<?>> getEnabledAlternatives() {
-            return new InMemoryNode().getEnabledAlternatives();
-        }
-    }
 
     private record Agent(String id, long incarnation, HeartbeatKey key) {
         String proof(String method, String target, String body) {

@@ -27,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ApiServerClientTest {
     private static final Duration LIFE = Duration.ofDays(1);
 
-    /** The test waits this long for the silent call. */
-    private static final ApiServerTimeout TIMEOUT = new ApiServerTimeout(Duration.ofSeconds(15));
-
     private final Vertx vertx = Vertx.vertx();
 
     @TempDir
@@ -43,8 +40,8 @@ class ApiServerClientTest {
     @Test
     void aConnectionThatFallsSilentIsReplaced() throws Exception {
         try (SilencingRelay relay = SilencingRelay.to(serveHttp2().actualPort())) {
-            ApiServerClient server =
-                    new ApiServerClient(URI.create("https://127.0.0.1:" + relay.port()), credentials, TIMEOUT);
+            ApiServerClient server = new ApiServerClient(
+                    URI.create("https://127.0.0.1:" + relay.port()), credentials, FakeApiServer.TIMEOUT);
             assertThat(server.get("/").join().json().asText()).isEqualTo("HTTP_2");
 
             relay.silenceOpenConnections();

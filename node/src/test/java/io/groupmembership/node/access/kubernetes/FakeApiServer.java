@@ -33,8 +33,8 @@ public final class FakeApiServer implements AutoCloseable {
     /** PUT this as a pod, and requests for that pod fail. */
     public static final String UNANSWERED = "\"unanswered\"";
 
-    /** A client with this timeout gets its answer even on a busy machine. */
-    public static final ApiServerTimeout TIMEOUT = new ApiServerTimeout(Duration.ofMinutes(1));
+    /** This is enough for a first call on a busy machine. Tests of a server that hangs wait for all of it. */
+    public static final ApiServerTimeout TIMEOUT = new ApiServerTimeout(Duration.ofSeconds(15));
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration LIFE = Duration.ofDays(1);
