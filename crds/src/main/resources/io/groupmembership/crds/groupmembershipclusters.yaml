@@ -59,7 +59,6 @@ spec:
         - name: Reason
           type: string
           description: Why the cluster is ready or not
-          priority: 1
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
       schema:
         openAPIV3Schema:
@@ -186,7 +185,7 @@ spec:
                       maxLength: 253
                     whenScaled:
                       type: string
-                      description: What to do with the volume of a node that is removed by scaling down. A retained volume must be deleted before its node can come back.
+                      description: What to do with the volume of a node that is removed by scaling down. Scaling up again replaces the data on a retained volume.
                       default: Retain
                       enum: [Retain, Delete]
                 heartbeat:

@@ -157,8 +157,8 @@ class SchemaFormTest {
     @Test
     void theColumnsAreWhatThePagesShow() {
         assertThat(columns(CrdYaml.cluster(), 0))
-                .containsExactly("Desired", "Ready", "Leader", "Groups", "Members", "Age");
-        assertThat(columns(CrdYaml.cluster(), 1)).containsExactly("Term", "Image", "Reason");
+                .containsExactly("Desired", "Ready", "Leader", "Groups", "Members", "Age", "Reason");
+        assertThat(columns(CrdYaml.cluster(), 1)).containsExactly("Term", "Image");
         assertThat(columns(CrdYaml.group(), 0))
                 .containsExactly(
                         "Members", "View", "Leader", "Changed", "Age", "Shards", "Pods", "State", "Reason", "Since");

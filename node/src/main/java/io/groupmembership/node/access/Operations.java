@@ -85,6 +85,7 @@ public final class Operations {
             Operation.of("POST", "/v1/policy/check", "get", "policies"),
             Operation.of("POST", "/v1/raft/form", "create", "formations"),
             Operation.of("POST", "/v1/raft/recover", "create", "recoveries"),
+            Operation.of("POST", "/v1/raft/reset", "create", "resets"),
             Operation.of("PUT", "/v1/raft/configuration", "update", "configurations"),
             Operation.of("POST", "/v1/raft/leader", "update", "leaders"),
             Operation.of("POST", "/v1/raft/upgrade", "create", "upgrades")));

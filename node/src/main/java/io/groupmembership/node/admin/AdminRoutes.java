@@ -1,5 +1,6 @@
 package io.groupmembership.node.admin;
 
+import io.groupmembership.protocol.api.ResetRequest;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -102,6 +103,7 @@ class AdminRoutes {
         serve(router, "/v1/policy/check", Map.of(HttpMethod.POST, this::checkPolicy));
         serve(router, "/v1/raft/form", Map.of(HttpMethod.POST, this::form));
         serve(router, "/v1/raft/recover", Map.of(HttpMethod.POST, this::recover));
+        serve(router, "/v1/raft/reset", Map.of(HttpMethod.POST, this::reset));
         serve(router, "/v1/raft/configuration", Map.of(HttpMethod.PUT, this::changeConfiguration));
         serve(router, "/v1/raft/leader", Map.of(HttpMethod.POST, this::transferLeadership));
         serve(router, "/v1/raft/upgrade", Map.of(HttpMethod.POST, _ -> completeUpgrade()));
@@ -150,6 +152,11 @@ class AdminRoutes {
                 .orElseThrow(() -> Problems.conflict(
                         "refused",
                         "this node has a cluster file, so it can't recover" + RecoverRequestDecision.RESTORE_INSTEAD));
+    }
+
+    private CompletableFuture<?> reset(RoutingContext http) {
+        ResetValidation.Reset reset = ResetValidation.validate(CollectedBody.json(http, ResetRequest.class), identity);
+        return administration.reset(reset.configuration(), reset.stateBytes());
     }
 
     private long stateEpoch() {

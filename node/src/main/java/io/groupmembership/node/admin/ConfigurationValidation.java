@@ -44,7 +44,7 @@ final class ConfigurationValidation {
         return Optional.of(List.copyOf(peerIds));
     }
 
-    private static List<Peer> peers(@Nullable List<@Nullable Peer> peers) {
+    static List<Peer> peers(@Nullable List<@Nullable Peer> peers) {
         if (peers == null) {
             throw Problems.invalidField("peers", "is required");
         }
@@ -74,7 +74,7 @@ final class ConfigurationValidation {
         }
     }
 
-    private static String checkPeerId(String field, @Nullable String peerId) {
+    static String checkPeerId(String field, @Nullable String peerId) {
         if (peerId == null) {
             throw Problems.invalidField(field, "is required");
         }

@@ -35,9 +35,9 @@ public record VolumeMetadata(
     public static final String FILE_NAME = "volume.json";
     static final int FORMAT = 1;
 
-    /** Files that an empty volume may have: from the file system, or from an interrupted write by a node. */
-    private static final Set<String> IGNORED_FILES =
-            Set.of("lost+found", DataDirectoryLock.FILE_NAME, FILE_NAME + DurableFile.TEMPORARY_SUFFIX);
+    /** Files that an empty volume may have: from the file system, an interrupted write, or a reset. */
+    static final Set<String> IGNORED_FILES =
+            Set.of("lost+found", DataDirectoryLock.FILE_NAME, FILE_NAME + DurableFile.TEMPORARY_SUFFIX, RetainedData.DIRECTORY);
 
     private static final Set<String> RESTORE_FILES = Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME);
 
@@ -49,7 +49,7 @@ public record VolumeMetadata(
     public static void prepare(Path dataDirectory) {
         try {
             PrivateDirectory.create(dataDirectory);
-            if (!Files.exists(dataDirectory.resolve(FILE_NAME))) {
+            if (!Files.exists(dataDirectory.resolve(FILE_NAME)) && !RetainedData.isResetPending(dataDirectory)) {
                 refuseLeftovers(
                         dataDirectory, NodeIdentity.restoreFile(dataDirectory).isPresent() ? RESTORE_FILES : Set.of());
             }
@@ -60,7 +60,7 @@ public record VolumeMetadata(
     }
 
     /**
-     * Reads the file, or creates it if the volume is empty or comes from gm restore.
+     * Reads the file, or creates it if the volume is empty, was reset, or comes from gm restore.
      *
      * @throws InvalidSetupException if the volume belongs to another node, or has data but no such file
      */
@@ -68,6 +68,9 @@ public record VolumeMetadata(
         Path file = dataDirectory.resolve(FILE_NAME);
         try {
             if (!Files.exists(file)) {
+                if (RetainedData.isResetPending(dataDirectory)) {
+                    RetainedData.completeReset(dataDirectory);
+                }
                 prepare(dataDirectory);
                 NodeIdentity.restoreFile(dataDirectory)
                         .map(VolumeMetadata::of)

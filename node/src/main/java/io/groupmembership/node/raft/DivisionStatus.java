@@ -34,8 +34,10 @@ public final class DivisionStatus {
     private static final Duration NEW_LEADER_PERIOD = SILENCE_THRESHOLD.multipliedBy(2);
 
     private final NodeIdentity identity;
+    private final PeerAdmission admission;
 
-    DivisionStatus(NodeIdentity identity) {
+    DivisionStatus(NodeIdentity identity, PeerAdmission admission) {
+        this.admission = admission;
         this.identity = identity;
     }
 
@@ -69,7 +71,7 @@ public final class DivisionStatus {
                 identity.recoveryEpoch(),
                 identity.nodeId(),
                 identity.self().peerId(),
-                info.isAlive() ? info.getCurrentRole().name().toLowerCase(Locale.ROOT) : "closed",
+                roleName(division),
                 info.getCurrentTerm(),
                 leader.orElse(null),
                 division.getRaftLog().getLastCommittedIndex(),
@@ -91,6 +93,17 @@ public final class DivisionStatus {
                 awaitedPeers.orElse(null),
                 warnings.isEmpty() ? null : warnings);
         return new RaftStatus(state, leader, roleOf(division, caughtUp).ready());
+    }
+
+    private String roleName(RaftServer.Division division) {
+        DivisionInfo info = division.getInfo();
+        if (!info.isAlive()) {
+            return "closed";
+        }
+        // a leader that removes itself leads until that is committed
+        return !info.isLeader() && admission.isRemoved(division)
+                ? "removed"
+                : info.getCurrentRole().name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns only the role, which is much cheaper than the whole status. */

@@ -90,6 +90,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         boolean isFitToLead();
 
+        boolean shouldExitIfRemoved();
+
         InboundReachability reachability();
 
         StateSize capacity();
@@ -141,6 +143,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public boolean isFitToLead() {
         return callbacks.isFitToLead();
+    }
+
+    @Override
+    public boolean shouldExitIfRemoved() {
+        return callbacks.shouldExitIfRemoved();
     }
 
     static FormatSupport formatSupportOf(RaftServer.Division division) {

@@ -1,5 +1,7 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.node.identity.RetainedData;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
@@ -70,7 +72,7 @@ import org.slf4j.LoggerFactory;
  * Runs this node's Raft server, and offers it to the rest of the node as a {@link Replica}. It is started once, and
  * stopped once.
  *
- * <p>Start, stop and forced recovery are together in this class because they exclude each other.
+ * <p>Start, stop, reset and forced recovery are together in this class because they exclude each other.
  *
  * <p>The group has the cluster's id. Until the log has a configuration, its peers are those in the cluster file.
  */
@@ -85,10 +87,10 @@ public final class RaftNode implements Replica {
      */
     private static final int LEADER_POLLS = 30;
 
-    /** How long the process lives on after a forced recovery, so that the response reaches the caller. */
+    /** How long the process lives on after a forced recovery or a reset, so that the response reaches the caller. */
     private static final Duration EXIT_DELAY = Duration.ofMillis(300);
 
-    /** How long a forced recovery may take. It writes a snapshot, which even a full node on a slow disk must finish. */
+    /** How long a forced recovery or a reset may take. Even a full node on a slow disk must finish its snapshot. */
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
 
     private final NodeIdentity identity;
@@ -103,6 +105,7 @@ public final class RaftNode implements Replica {
     private final RaftPeerId peerId;
     private final DivisionStatus divisionStatus;
     private final FormationGate formation;
+    private final PeerAdmission admission;
     private final CommittedIncarnationFile committedIncarnation;
     private final RaftVolume volume;
     private final VolumeSupervisor volumeSupervisor;
@@ -115,6 +118,7 @@ public final class RaftNode implements Replica {
     private final ProgressWatchdog watchdog = new ProgressWatchdog();
     private final long leaderOrigin = new SecureRandom().nextLong();
     private final AtomicLong leaderBatches = new AtomicLong();
+    private final AtomicBoolean warnedOfRemoval = new AtomicBoolean();
     private volatile @Nullable ServerParts running;
     private volatile boolean stopping;
     private volatile boolean caughtUp;
@@ -163,7 +167,8 @@ public final class RaftNode implements Replica {
                 identity.nodeId(), NodeCapacity.ofThisNode(identity.dataDirectory()), holder, System::nanoTime);
         this.groupId = RaftGroupId.valueOf(identity.groupId());
         this.peerId = RaftPeerId.valueOf(identity.self().peerId());
-        this.divisionStatus = new DivisionStatus(identity);
+        this.admission = new PeerAdmission(identity);
+        this.divisionStatus = new DivisionStatus(identity, admission);
         this.formation = new FormationGate(identity.dataDirectory(), identity.minimumPeers());
         this.committedIncarnation = new CommittedIncarnationFile(identity.dataDirectory());
         this.volume = new RaftVolume(identity, RaftSettings.storageDirectory(identity));
@@ -181,6 +186,7 @@ public final class RaftNode implements Replica {
         warnings.all().forEach(LOG::warn);
         try {
             volume.beforeStart();
+            admission.beforeStart();
             startServer();
             volume.afterStart();
         } catch (InvalidSetupException e) {
@@ -280,6 +286,7 @@ public final class RaftNode implements Replica {
         warnings.refresh();
         committedIncarnation.saveIfHigher(holder.read(MembershipState::lastIncarnation));
         division().ifPresent(volumeSupervisor::saveWatermark);
+        division().filter(_ -> caughtUp).ifPresent(admission::completeIfAdmitted);
     }
 
     /**
@@ -379,6 +386,15 @@ public final class RaftNode implements Replica {
         @Override
         public boolean isFitToLead() {
             return watchdog.isFitToLead();
+        }
+
+        /** A node that starts as a removed peer would exit at every start, before anybody could reset it. */
+        @Override
+        public boolean shouldExitIfRemoved() {
+            if (warnedOfRemoval.compareAndSet(false, true)) {
+                LOG.warn("{} was removed from its cluster, and no longer takes part in it", peerId);
+            }
+            return caughtUp || identity.volume().isEmpty();
         }
 
         @Override
@@ -670,6 +686,36 @@ public final class RaftNode implements Replica {
             processExit.exitAfter(
                     EXIT_DELAY,
                     "this node stops, to continue alone in recovery epoch " + recoveryEpoch + ": restart it");
+        }
+    }
+
+    /**
+     * Stops this node, if its cluster confirms that it was removed. After a restart, it is a new peer that waits to be
+     * formed.
+     *
+     * @throws IOException if that can't be written to the volume; the node stops in this case too
+     * @see ResetCheck#run
+     */
+    public synchronized void reset(List<RaftState.Peer> configuration, long stateBytes) throws IOException {
+        ServerParts parts = running;
+        if (parts == null || stopping) {
+            throw new UnavailableException("this node is starting or stopping", false);
+        }
+        ResetCheck check = new ResetCheck(identity, tls);
+        check.run(configuration, stateBytes);
+        stopping = true;
+        String outcome = "the reset of " + peerId + " did not finish: restart this node";
+        processExit.exitAfter(RECOVERY_TIMEOUT, outcome);
+        try {
+            watchdog.close();
+            parts.commit.close();
+            parts.server.close();
+            // Somebody may have added this peer since the first check. Now that its server is closed, nobody can.
+            check.run(configuration, stateBytes);
+            RetainedData.beginReset(identity.dataDirectory());
+            outcome = peerId + " was reset, and this node stops to continue as a new peer: restart it";
+        } finally {
+            processExit.exitAfter(EXIT_DELAY, outcome);
         }
     }
 

@@ -288,6 +288,11 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     @Override
+    public CompletableFuture<Void> reset(List<RaftState.Peer> configuration, long stateBytes) {
+        throw new UnsupportedOperationException("a replica in memory has no volume");
+    }
+
+    @Override
     public void acceptClusterSize(int peers) {}
 
     @Override

@@ -1,5 +1,8 @@
 package io.groupmembership.node.identity;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,6 +62,29 @@ class VolumeMetadataTest {
         assertThatThrownBy(() -> VolumeMetadata.open(directory, "demo-1"))
                 .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("belongs to demo-0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aResetThatCrashedAfterAnyMoveIsCompletedAtTheNextStart(int moves) throws IOException {
+        VolumeMetadata old = VolumeMetadata.open(directory, "demo-0").form(FORMATION, directory);
+        Files.writeString(Files.createDirectory(directory.resolve("raft")).resolve("log"), "entries");
+        Files.createFile(directory.resolve("raft.started"));
+        Files.createDirectory(directory.resolve("lost+found"));
+        RetainedData.beginReset(directory);
+        Path retained = directory.resolve("retained").resolve(old.peerId());
+        for (String name : List.of("raft", "raft.started", "volume.json.reset").subList(0, moves)) {
+            Files.move(directory.resolve(name), Files.createDirectories(retained).resolve(name.replace(".reset", "")));
+        }
+
+        VolumeMetadata.prepare(directory);
+        VolumeMetadata successor = VolumeMetadata.open(directory, "demo-0");
+
+        assertThat(successor.peerId()).isNotEqualTo(old.peerId());
+        assertThat(successor.formed()).isEmpty();
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("volume.json", "retained", "lost+found");
+        assertThat(VolumeMetadata.open(retained, "demo-0")).isEqualTo(old);
+        assertThat(retained.resolve("raft/log")).hasContent("entries");
     }
 
     @Test

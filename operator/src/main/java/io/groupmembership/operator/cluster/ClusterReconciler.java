@@ -312,7 +312,9 @@ public final class ClusterReconciler implements Reconciler<GroupMembershipCluste
             executor.execute(step, manifests, snapshot);
             return step;
         } catch (NodeAdminClient.NodeRefusedException e) {
-            return new ClusterStep.Refuse("NodeRefused", StepText.of(step) + ": " + e.getMessage());
+            return step instanceof ClusterStep.Reset reset
+                    ? reset.refusal(String.valueOf(e.getMessage()))
+                    : new ClusterStep.Refuse("NodeRefused", StepText.of(step) + ": " + e.getMessage());
         } catch (StepExecutor.DisruptionBudgetException e) {
             return new ClusterStep.Wait(
                     "DisruptionBudget",

@@ -216,6 +216,7 @@ public final class ClusterStatusFactory {
     private static Finding scaling(ClusterStep step) {
         boolean scaling = switch (step) {
             case ClusterStep.RaiseReplicas _,
+                    ClusterStep.Reset _,
                     ClusterStep.Form _,
                     ClusterStep.RecordRecovery _,
                     ClusterStep.Recover _,

@@ -13,6 +13,7 @@ import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.api.RecoverRequest;
+import io.groupmembership.protocol.api.ResetRequest;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.http.HttpRequest;
@@ -31,6 +32,9 @@ final class NodeAdminClient {
 
     /** Leaves time for the node to close its log first. */
     private static final Duration RECOVER_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The node asks the other nodes twice, and closes its log in between. */
+    private static final Duration RESET_TIMEOUT = Duration.ofSeconds(40);
 
     /** A new node fetches a snapshot first; the nodes themselves give up after 90 s. */
     private static final Duration CONFIGURE_TIMEOUT = Duration.ofSeconds(95);
@@ -89,6 +93,14 @@ final class NodeAdminClient {
         send(podAddress, "POST", "/v1/raft/recover", request, RECOVER_TIMEOUT);
     }
 
+    void reset(String podAddress, ResetRequest request) throws IOException, InterruptedException {
+        HttpResponse<byte[]> answer = exchange(podAddress, "POST", "/v1/raft/reset", request, RESET_TIMEOUT);
+        if (answer.statusCode() == 404) {
+            throw new NodeRefusedException("the node's image is older than 0.5.0");
+        }
+        requireSuccess(answer);
+    }
+
     void configure(String podAddress, ConfigurationRequest request) throws IOException, InterruptedException {
         send(podAddress, "PUT", "/v1/raft/configuration", request, CONFIGURE_TIMEOUT);
     }
@@ -120,7 +132,10 @@ final class NodeAdminClient {
 
     private void send(String podAddress, String method, String path, Object body, Duration timeout)
             throws IOException, InterruptedException {
-        HttpResponse<byte[]> answer = exchange(podAddress, method, path, body, timeout);
+        requireSuccess(exchange(podAddress, method, path, body, timeout));
+    }
+
+    private static void requireSuccess(HttpResponse<byte[]> answer) throws IOException {
         if (answer.statusCode() >= 500) {
             throw new IOException(detail(answer));
         }

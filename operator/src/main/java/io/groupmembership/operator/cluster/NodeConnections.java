@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class NodeConnections {
     private final PodCache pods;
     private final CertificateTimes times;
     private final InstantSource clock;
+    private final UnaryOperator<NodeHttpClient> redirect;
     private final Map<ClusterKey, Connection> connections = new ConcurrentHashMap<>();
 
     public NodeConnections(
@@ -45,6 +47,18 @@ public final class NodeConnections {
             PodCache pods,
             CertificateTimes times,
             InstantSource clock) {
+        this(kubernetes, watched, pods, times, clock, UnaryOperator.identity());
+    }
+
+    /** @param redirect lets tests replace the client, because their nodes can't listen at the addresses of pods */
+    NodeConnections(
+            KubernetesClient kubernetes,
+            WatchedNamespaces watched,
+            PodCache pods,
+            CertificateTimes times,
+            InstantSource clock,
+            UnaryOperator<NodeHttpClient> redirect) {
+        this.redirect = redirect;
         this.kubernetes = kubernetes;
         this.watched = watched;
         this.pods = pods;
@@ -78,7 +92,7 @@ public final class NodeConnections {
         Connection connection = connections.computeIfAbsent(
                 key, _ -> security.usesTls() ? tls(uid, key, owned) : new PlainConnection(uid, NodeHttpClient.plain()));
         return new ClientAndCertificates(
-                connection.http(),
+                redirect.apply(connection.http()),
                 connection.reconcileCertificates(new CertificateInputs(
                         security, migration, cluster.getSpec().replicasOrDefault())));
     }

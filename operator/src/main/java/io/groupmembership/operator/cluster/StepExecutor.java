@@ -25,7 +25,9 @@ import io.groupmembership.operator.cluster.plan.ClusterStep;
 import io.groupmembership.operator.kubernetes.OwnershipGuard;
 import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.FormRequest;
+import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.api.RecoverRequest;
+import io.groupmembership.protocol.api.ResetRequest;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -197,6 +199,8 @@ final class StepExecutor {
                         .inNamespace(observed.names().namespace())
                         .withName(observed.names().name())
                         .patch(PatchContext.of(PatchType.JSON_MERGE), REMOVE_RECOVER_ANNOTATION);
+            case ClusterStep.Reset reset ->
+                nodes.reset(address(snapshot, reset.nodeId()), resetRequest(reset, observed));
             case ClusterStep.Form form -> form(nodes, form, observed, snapshot);
             case ClusterStep.Configure change ->
                 nodes.configure(
@@ -211,6 +215,21 @@ final class StepExecutor {
                 evict(Objects.requireNonNull(snapshot.pods().get(restart.nodeId())));
             case ClusterStep.Wait _, ClusterStep.Refuse _, ClusterStep.Done _ -> {}
         }
+    }
+
+    private static ResetRequest resetRequest(ClusterStep.Reset reset, ClusterObservation observed) {
+        ClusterIdentity identity = observed.identity().orElseThrow();
+        long stateBytes = observed.leader().map(RaftState::limits).stream()
+                .flatMap(List::stream)
+                .filter(limit -> limit.name().equals(RaftState.Limit.DISK))
+                .mapToLong(RaftState.Limit::used)
+                .sum();
+        return new ResetRequest(
+                reset.peerId(),
+                identity.clusterId(),
+                identity.recoveryEpoch(),
+                new ArrayList<>(observed.configuration()),
+                stateBytes);
     }
 
     private static void form(

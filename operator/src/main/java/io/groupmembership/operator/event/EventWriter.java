@@ -12,7 +12,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.UUID;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,8 @@ public final class EventWriter {
     /** The API server accepts microseconds, no more. */
     private static final DateTimeFormatter MICROSECONDS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'");
+
+    private static final AtomicLong LAST_NAME_NANOS = new AtomicLong();
 
     private final KubernetesClient kubernetes;
     private final String instance;
@@ -106,7 +110,7 @@ public final class EventWriter {
                     .resource(new EventBuilder()
                             .withNewMetadata()
                             .withNamespace(regarding.getNamespace())
-                            .withName(name(regarding.getName()))
+                            .withName(name(regarding.getName(), clock.instant()))
                             .endMetadata()
                             .withEventTime(new MicroTime(
                                     MICROSECONDS.format(clock.instant().atOffset(ZoneOffset.UTC))))
@@ -127,10 +131,15 @@ public final class EventWriter {
         }
     }
 
-    static String name(String object) {
+    /**
+     * Returns a name that sorts after those of the object's earlier events. {@code kubectl describe} sorts events by a
+     * field that this API does not let us set, and so leaves them in the order of their names.
+     */
+    static String name(String object, Instant time) {
+        long now = ChronoUnit.NANOS.between(Instant.EPOCH, time);
         String start = object.substring(0, Math.min(object.length(), NAME_CHARACTERS));
         return start.replaceFirst("[.-]+$", "") + "."
-                + UUID.randomUUID().toString().substring(0, 13);
+                + HexFormat.of().toHexDigits(LAST_NAME_NANOS.updateAndGet(last -> Math.max(last + 1, now)));
     }
 
     /** Refers to a pod as the subject of an event. */

@@ -419,7 +419,7 @@ class ClusterReconcilerTest {
     }
 
     /** Which clusters were looked at, by UID. */
-    private static final class Looks implements ClusterReconciler.ClusterGroups {
+    static final class Looks implements ClusterReconciler.ClusterGroups {
         private final List<String> uids = new CopyOnWriteArrayList<>();
         private volatile CountDownLatch going = new CountDownLatch(0);
 

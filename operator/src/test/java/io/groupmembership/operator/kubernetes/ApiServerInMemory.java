@@ -55,6 +55,8 @@ public final class ApiServerInMemory implements AutoCloseable {
 
     private final Queue<String> reads = new ConcurrentLinkedQueue<>();
 
+    private volatile boolean evictionsAllowed = true;
+
     public ApiServerInMemory() {
         Applying objects = new Applying();
         objects.expectCustomResource(
@@ -90,6 +92,11 @@ public final class ApiServerInMemory implements AutoCloseable {
 
     public void allow(String plural) {
         refused.remove(plural);
+    }
+
+    /** Sets whether the disruption budgets have room for an eviction. */
+    public void allowEvictions(boolean allowed) {
+        evictionsAllowed = allowed;
     }
 
     /** Somebody else creates this object just before the next server-side apply arrives. */
@@ -133,9 +140,17 @@ public final class ApiServerInMemory implements AutoCloseable {
 
         @Override
         public MockResponse handleCreate(RecordedRequest request) {
-            return request.getPath().endsWith("/selfsubjectrulesreviews")
-                    ? everythingIsAllowed()
-                    : super.handleCreate(request);
+            String path = request.getPath();
+            if (path.endsWith("/eviction")) {
+                return evictionsAllowed
+                        ? handleDelete(path.replaceFirst("/eviction$", "")).setBody("{}")
+                        : problem(429, "the disruption budget has no room");
+            }
+            if (path.endsWith("/secrets")) {
+                return super.handleCreate(request(
+                        request, path, withoutStringData(request.getBody().readByteArray())));
+            }
+            return path.endsWith("/selfsubjectrulesreviews") ? everythingIsAllowed() : super.handleCreate(request);
         }
 
         @Override
@@ -165,6 +180,17 @@ public final class ApiServerInMemory implements AutoCloseable {
                     ? handleUpdate(request(request, path, merged(there.getBody().getBytes(), body)))
                     : problem(HttpURLConnection.HTTP_CONFLICT, "UID in precondition: " + wanted + ", is " + uid);
         }
+    }
+
+    /** Moves a Secret's {@code stringData} into its {@code data}, as a real API server does. */
+    private static byte[] withoutStringData(byte[] body) {
+        ObjectNode secret = (ObjectNode) read(body);
+        secret.path("stringData")
+                .properties()
+                .forEach(field -> secret.withObjectProperty("data")
+                        .put(field.getKey(), field.getValue().asText().getBytes(StandardCharsets.UTF_8)));
+        secret.remove("stringData");
+        return secret.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private static MockResponse everythingIsAllowed() {

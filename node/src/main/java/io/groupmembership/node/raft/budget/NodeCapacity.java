@@ -16,6 +16,9 @@ public final class NodeCapacity {
      */
     private static final int SHARES_OF_A_VOLUME = 6;
 
+    /** The most that histories and the log take on a new peer, however large its volume is. */
+    private static final long HISTORIES_AND_LOG_BYTES = 256L << 20;
+
     private NodeCapacity() {}
 
     /** Returns this node's capacity. Reads the volume's size each time, because a volume can grow. */
@@ -32,6 +35,13 @@ public final class NodeCapacity {
     public static long volumeBytes(Path volume) {
         long bytes = volume.toFile().getTotalSpace();
         return bytes > 0 ? bytes : Long.MAX_VALUE;
+    }
+
+    /** Returns how much free space the volume lacks for a new peer to catch up; not positive if it has enough. */
+    public static long missingBytesToJoin(Path volume, long stateBytes) {
+        long size = volumeBytes(volume);
+        long free = size == Long.MAX_VALUE ? size : volume.toFile().getUsableSpace();
+        return stateBytes + Math.min(size / SHARES_OF_A_VOLUME * 2, HISTORIES_AND_LOG_BYTES) - free;
     }
 
     /** Returns how many bytes of requests may wait for a log entry. */

@@ -27,6 +27,12 @@ public interface RaftAdministration {
      */
     CompletableFuture<RaftState> recover(long recoveryEpoch);
 
+    /**
+     * Turns this node into a new peer, if the cluster confirms this configuration, which must lack it. The node stops
+     * after it has answered.
+     */
+    CompletableFuture<Void> reset(List<RaftState.Peer> configuration, long stateBytes);
+
     /** Lets this node serve clients if the cluster has this size, although it was formed for a larger one. */
     void acceptClusterSize(int peers);
 

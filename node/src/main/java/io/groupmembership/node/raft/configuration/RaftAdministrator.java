@@ -48,6 +48,8 @@ public final class RaftAdministrator implements RaftAdministration {
     /** Whether a change is in progress. Ratis does not know this between two steps. */
     private final AtomicBoolean changing = new AtomicBoolean();
 
+    private final AtomicBoolean resetting = new AtomicBoolean();
+
     public RaftAdministrator(RaftNode raft) {
         this(raft, MAX_SILENCE, TRANSFER_TIMEOUT);
     }
@@ -196,6 +198,24 @@ public final class RaftAdministrator implements RaftAdministration {
                     }
                 },
                 command -> Thread.ofPlatform().name("recovery").start(command));
+    }
+
+    @Override
+    public CompletableFuture<Void> reset(List<RaftState.Peer> configuration, long stateBytes) {
+        if (!resetting.compareAndSet(false, true)) {
+            return CompletableFuture.failedFuture(new UnavailableException("a reset is already in progress", false));
+        }
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        raft.reset(configuration, stateBytes);
+                    } catch (IOException e) {
+                        throw new UnavailableException("the volume can't be written: " + e.getMessage(), true);
+                    } finally {
+                        resetting.set(false);
+                    }
+                },
+                command -> Thread.ofPlatform().name("reset").start(command));
     }
 
     private interface Action<T> {

@@ -44,8 +44,9 @@ public final class PatchedGrpcTransport implements RpcType {
                                     .intercept(new StaleSnapshotPatch(replies::server))
                                     .intercept(new FirstEntryCommitPatch())
                                     .intercept(new PartialSnapshotCleaner(replies::server))
-                                    // the last one runs first, so the others check a chunk after its wait
-                                    .intercept(new EarlySnapshotPatch(replies::server)),
+                                    // later ones run first, so those above check a chunk after its wait
+                                    .intercept(new EarlySnapshotPatch(replies::server))
+                                    .intercept(new RecipientPatch(replies::server)),
                             replies::server)
                     : server;
         });

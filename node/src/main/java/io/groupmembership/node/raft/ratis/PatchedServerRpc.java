@@ -60,7 +60,9 @@ public final class PatchedServerRpc implements GrpcServices {
         }
         RequestVoteReplyProto reply = grpc.requestVote(request);
         votes.onReply(peer);
-        return reply;
+        return reply.getShouldShutdown() && !node.shouldExitIfRemoved()
+                ? reply.toBuilder().setShouldShutdown(false).build()
+                : reply;
     }
 
     /** Returns the peers that did not answer this node's last request for votes. */

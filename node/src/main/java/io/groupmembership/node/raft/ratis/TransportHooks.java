@@ -19,6 +19,9 @@ public interface TransportHooks {
     /** Whether this node may ask for votes. */
     boolean isFitToLead();
 
+    /** Called when the leader answers that this peer was removed. Returns whether the node exits because of that. */
+    boolean shouldExitIfRemoved();
+
     /** Called before a vote, or a request for one, is sent. */
     void beforeVote();
 

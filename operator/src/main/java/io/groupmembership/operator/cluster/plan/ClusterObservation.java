@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the operator knows about a cluster before it takes a step.
@@ -86,18 +87,41 @@ public record ClusterObservation(
                 volumes);
     }
 
+    /** Whether the node's volume belongs to another cluster, or to an earlier recovery epoch of this one. */
+    boolean isForeign(NodeObservation node) {
+        if (identity.isEmpty() || !node.isFormed()) {
+            return false;
+        }
+        RaftState state = node.state().orElseThrow();
+        long epoch = identity.get().recoveryEpoch() - (pendingSurvivor().isPresent() ? 1 : 0);
+        return !state.clusterId().equals(identity.get().clusterId()) || state.recoveryEpoch() < epoch;
+    }
+
+    /** The node from which a recorded recovery will continue, while it is still in the previous epoch. */
+    Optional<NodeObservation> pendingSurvivor() {
+        return identity.flatMap(recorded -> nodes.stream()
+                .filter(node -> node.isFormed() && node.isPeer(recorded.founder()))
+                .filter(node -> node.state()
+                        .filter(state -> state.clusterId().equals(recorded.clusterId())
+                                && state.recoveryEpoch() == recorded.recoveryEpoch() - 1)
+                        .isPresent())
+                .findFirst());
+    }
+
+    private Stream<RaftState> ownStates() {
+        return nodes.stream().filter(node -> !isForeign(node)).flatMap(node -> node.state().stream());
+    }
+
     /** The state of the leader; if two nodes claim to lead, that of the latest term. */
     public Optional<RaftState> leader() {
-        return nodes.stream()
-                .flatMap(node -> node.state().stream())
+        return ownStates()
                 .filter(state -> state.role().equals("leader"))
                 .max(Comparator.comparingLong(RaftState::term));
     }
 
     /** The configuration according to the leader, or else to the node with the longest log. */
     public List<RaftState.Peer> configuration() {
-        return leader().or(() -> nodes.stream()
-                        .flatMap(node -> node.state().stream())
+        return leader().or(() -> ownStates()
                         .filter(state -> !state.peers().isEmpty())
                         .max(Comparator.comparingLong(RaftState::lastLogTerm)
                                 .thenComparingLong(RaftState::lastLogIndex)))

@@ -15,6 +15,7 @@ import io.groupmembership.operator.cluster.plan.ClusterStep.MoveLeadership;
 import io.groupmembership.operator.cluster.plan.ClusterStep.RaiseReplicas;
 import io.groupmembership.operator.cluster.plan.ClusterStep.RecordIdentity;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Refuse;
+import io.groupmembership.operator.cluster.plan.ClusterStep.Reset;
 import io.groupmembership.operator.cluster.plan.ClusterStep.RestartPod;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Wait;
 import io.groupmembership.protocol.api.RaftState;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,6 +47,7 @@ public final class ClusterPlan {
     public static final String MAJORITY_LOST = "MajorityLost";
     public static final String QUORUM_LOST = "QuorumLost";
     public static final String APPLYING = "Applying";
+    static final String STALE_VOLUME = "StaleVolume";
 
     private final ClusterObservation observed;
     private final RecoveryPlan recovery;
@@ -64,8 +67,8 @@ public final class ClusterPlan {
                         plan::recordIdentity,
                         plan.recovery::resumeRecorded,
                         plan::refuseIfDataLost,
+                        plan::refuseIfSecretMissing,
                         plan::formEmptyNode,
-                        plan::refuseForeignVolume,
                         plan::awaitMajorityOrRecover,
                         plan::withdrawRecoveryRequest,
                         plan::awaitConfigurationChange,
@@ -74,8 +77,11 @@ public final class ClusterPlan {
                         plan::replaceLegacyLeader,
                         plan::raiseReplicas,
                         plan::addPeer,
+                        plan::resetRemovedPeer,
+                        plan::awaitMissingNodes,
                         plan::removePeer,
                         plan::lowerReplicas,
+                        plan::refuseForeignVolume,
                         plan::deleteUnusedVolume,
                         plan::restartOutdatedPod,
                         plan::growVolume,
@@ -222,38 +228,40 @@ public final class ClusterPlan {
         return peers < observed.desired().replicas() ? observed.desired().replicas() : 1;
     }
 
-    /** Refuses to continue if a volume belongs to another cluster or recovery epoch. */
-    private Optional<ClusterStep> refuseForeignVolume() {
+    /** Refuses to continue if a volume is in a later recovery epoch than the identity Secrets know. */
+    private Optional<ClusterStep> refuseIfSecretMissing() {
         return observed.nodes().stream()
-                .filter(NodeObservation::isFormed)
-                .filter(node -> !isOurs(node))
+                .flatMap(node -> node.state().stream())
+                .filter(state -> state.clusterId().equals(identity().clusterId())
+                        && state.recoveryEpoch() > identity().recoveryEpoch())
                 .findFirst()
-                .map(this::refuseVolume);
+                .map(state -> new Refuse(
+                        "SecretMissing",
+                        "the volume of " + state.nodeId() + " is at recovery epoch " + state.recoveryEpoch()
+                                + ", but the Secret for that epoch is missing: restore "
+                                + observed.names().identitySecret(state.recoveryEpoch())));
     }
 
-    private ClusterStep refuseVolume(NodeObservation node) {
-        RaftState state = node.state().orElseThrow();
-        if (state.clusterId().equals(identity().clusterId())
-                && state.recoveryEpoch() > identity().recoveryEpoch()) {
-            return new Refuse(
-                    "SecretMissing",
-                    "the volume of " + node.nodeId() + " is at recovery epoch " + state.recoveryEpoch()
-                            + ", but the Secret for that epoch is missing: restore "
-                            + observed.names().identitySecret(state.recoveryEpoch()));
-        }
-        return new Refuse(
-                "StaleVolume",
-                "the volume of " + node.nodeId() + " belongs to cluster " + state.clusterId() + ", recovery epoch "
-                        + state.recoveryEpoch() + ", but this cluster is "
-                        + identity().clusterId() + ", recovery epoch "
-                        + identity().recoveryEpoch() + ": delete its claim data-" + node.nodeId() + " and its pod");
+    /**
+     * Reports a foreign volume of a node that the spec requests. This comes after the changes of the configuration, so
+     * that it blocks neither a repair nor scaling back.
+     */
+    private Optional<ClusterStep> refuseForeignVolume() {
+        return refuseForeignVolumeAt(ordinal -> ordinal < observed.desired().replicas());
     }
 
-    private boolean isOurs(NodeObservation node) {
-        return node.state()
-                .map(state -> state.clusterId().equals(identity().clusterId())
-                        && state.recoveryEpoch() == identity().recoveryEpoch())
-                .orElse(false);
+    private Optional<ClusterStep> refuseForeignVolumeAt(IntPredicate ordinals) {
+        return observed.nodes().stream()
+                .filter(node -> ordinals.test(node.ordinal()) && observed.isForeign(node))
+                .findFirst()
+                .flatMap(NodeObservation::state)
+                .map(state -> new Refuse(
+                        STALE_VOLUME,
+                        "the volume of " + state.nodeId() + " belongs to cluster " + state.clusterId()
+                                + ", recovery epoch " + state.recoveryEpoch() + ", but this cluster is "
+                                + identity().clusterId() + ", recovery epoch "
+                                + identity().recoveryEpoch()
+                                + ": delete its claim data-" + state.nodeId() + " and its pod"));
     }
 
     /**
@@ -266,6 +274,12 @@ public final class ClusterPlan {
             return Optional.empty();
         }
         int peers = observed.configuration().size();
+        // the right volume may still exist, so a foreign one in its place does not count as lost
+        Optional<ClusterStep> foreign = refuseForeignVolumeAt(
+                ordinal -> peers == 0 || observed.votingOrdinals().contains(ordinal));
+        if (foreign.isPresent()) {
+            return foreign;
+        }
         if (peers == 0) {
             return Optional.of(new Wait("NodesStarting", "no node has reported its configuration yet"));
         }
@@ -337,7 +351,7 @@ public final class ClusterPlan {
     private Optional<ClusterStep> removeWipedPeer() {
         for (RaftState.Peer peer : observed.wipedPeers()) {
             Optional<NodeObservation> successor = observed.node(ClusterNames.nodeId(peer.peerId()))
-                    .filter(node -> node.isFormed() && !node.terminating());
+                    .filter(node -> node.isFormed() && !node.terminating() && !observed.isForeign(node));
             if (successor.isPresent()) {
                 List<RaftState.Peer> rest = observed.configuration().stream()
                         .filter(other -> !other.equals(peer))
@@ -380,68 +394,91 @@ public final class ClusterPlan {
     }
 
     /**
-     * If the StatefulSet has too few replicas, raises them, unless we have an old volume at one of the new ordinals.
+     * If the StatefulSet has too few replicas, raises them. Nodes with retained volumes start one at a time, each once
+     * those before it have shown that their volumes are not foreign. Together, they could be a majority of another
+     * cluster, and serve this one's clients.
      */
     private Optional<ClusterStep> raiseReplicas() {
-        if (observed.desired().replicas() <= replicas()) {
-            return Optional.empty();
-        }
-        Optional<Integer> leftOver = observed.volumes(VolumeState.HAS_DATA).stream()
-                .filter(ordinal ->
-                        ordinal >= replicas() && ordinal < observed.desired().replicas())
-                // a user-created PVC may be new; if it is not, that shows before its node is admitted
-                .filter(ordinal -> !observed.votingOrdinals().contains(ordinal) && mayDeletePvc(ordinal))
-                .min(Integer::compare);
-        return Optional.of(leftOver.<ClusterStep>map(ordinal -> new Refuse(
-                        "StaleVolume",
-                        "the old claim data-" + observed.names().nodeId(ordinal)
-                                + " still exists from before the cluster was scaled down:"
-                                + " delete it, and the node will start with an empty volume"))
-                .orElseGet(() -> new RaiseReplicas(observed.desired().replicas())));
+        boolean allChecked = missingOrdinals()
+                .filter(ordinal -> ordinal < replicas())
+                .allMatch(ordinal -> observed.node(ordinal)
+                        .filter(node -> node.state().isPresent() && !observed.isForeign(node))
+                        .isPresent());
+        int allowed = missingOrdinals()
+                .filter(ordinal -> ordinal >= replicas() && hasOwnVolume(ordinal))
+                .skip(allChecked ? 1 : 0)
+                .findFirst()
+                .orElse(observed.desired().replicas());
+        return allowed > replicas() ? Optional.of(new RaiseReplicas(allowed)) : Optional.empty();
+    }
+
+    /** The ordinals that the spec requests, and that the configuration lacks. */
+    private IntStream missingOrdinals() {
+        TreeSet<Integer> voting = observed.votingOrdinals();
+        return IntStream.range(0, observed.desired().replicas()).filter(ordinal -> !voting.contains(ordinal));
+    }
+
+    private boolean hasOwnVolume(int ordinal) {
+        return observed.volumes(VolumeState.HAS_DATA).contains(ordinal) && mayDeletePvc(ordinal);
+    }
+
+    /** The running nodes of this cluster that the spec requests, and that the configuration lacks. */
+    private Stream<NodeObservation> missingNodes() {
+        return missingOrdinals()
+                .mapToObj(observed::node)
+                .flatMap(Optional::stream)
+                .filter(node -> node.isRunning() && !node.terminating() && !observed.isForeign(node));
     }
 
     /**
-     * Adds the first waiting node to the configuration. If that has three or five peers, waits until two nodes can be
-     * added, so that it does not stay at an even size.
+     * Adds the first new peer to the configuration. If that has three or five peers, two must be waiting, so that it
+     * does not stay at an even size, which tolerates no more failures than one peer fewer.
      */
     private Optional<ClusterStep> addPeer() {
-        List<RaftState.Peer> now = observed.configuration();
-        TreeSet<Integer> voting = observed.votingOrdinals();
-        int missing = (int) IntStream.range(0, observed.desired().replicas())
-                .filter(ordinal -> !voting.contains(ordinal))
-                .count();
-        if (missing == 0) {
+        List<RaftState.Peer> peers = new ArrayList<>(observed.configuration());
+        long awaited = Math.min(missingOrdinals().count(), peers.size() < 3 || peers.size() % 2 == 0 ? 1 : 2);
+        List<NodeObservation> waiting =
+                missingNodes().filter(node -> !node.wasAdmitted()).toList();
+        if (waiting.isEmpty() || waiting.size() < awaited) {
             return Optional.empty();
         }
-        // don't stay at an even number of nodes: it tolerates no more failures than one node fewer
-        int awaited = Math.min(missing, now.size() < 3 || now.size() % 2 == 0 ? 1 : 2);
-        List<NodeObservation> waiting = observed.nodes().stream()
-                .filter(node -> node.ordinal() < observed.desired().replicas() && !voting.contains(node.ordinal()))
-                .filter(node -> node.isFormed() && !node.terminating())
-                .limit(awaited)
+        peers.add(observed.names().peer(waiting.getFirst().peerId()));
+        return Optional.of(configure("admit " + waiting.getFirst().nodeId(), peers));
+    }
+
+    /**
+     * Resets a node that is back with the volume of a removed peer, if the PVC is ours. An outdated pod is restarted
+     * first, because its image may be too old for that. The node may refuse, so this comes after the rules of a repair.
+     */
+    private Optional<ClusterStep> resetRemovedPeer() {
+        return missingNodes()
+                .filter(node -> node.wasAdmitted() && hasOwnVolume(node.ordinal()))
+                .findFirst()
+                .map(node -> node.outdated()
+                        ? new RestartPod(node.nodeId(), "its template is outdated")
+                        : new Reset(node.nodeId(), node.peerId()));
+    }
+
+    /** If the configuration still lacks nodes, reports a volume that is in the way, or else waits for them. */
+    private Optional<ClusterStep> awaitMissingNodes() {
+        if (missingOrdinals().findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> absent = missingOrdinals()
+                .filter(ordinal -> missingNodes().noneMatch(node -> node.ordinal() == ordinal))
+                .mapToObj(observed.names()::nodeId)
                 .toList();
-        if (waiting.size() < awaited) {
-            return Optional.of(new Wait(
-                    "NodesStarting",
-                    waitingFor(IntStream.range(0, observed.desired().replicas())
-                            .filter(ordinal -> !voting.contains(ordinal))
-                            .filter(ordinal -> observed.node(ordinal)
-                                    .filter(NodeObservation::isFormed)
-                                    .isEmpty())
-                            .mapToObj(ordinal -> observed.names().nodeId(ordinal))
-                            .toList())));
-        }
-        NodeObservation next = waiting.getFirst();
-        if (observed.volumes(VolumeState.USER_CREATED).contains(next.ordinal())
-                && !next.state().orElseThrow().peers().isEmpty()) {
-            return Optional.of(new Refuse(
-                    "StaleVolume",
-                    "your claim data-" + next.nodeId() + " already has a Raft log: replace it by an empty one,"
-                            + " and delete the pod"));
-        }
-        List<RaftState.Peer> peers = new ArrayList<>(now);
-        peers.add(observed.names().peer(next.peerId()));
-        return Optional.of(configure("admit " + next.nodeId(), peers));
+        return missingNodes()
+                .filter(NodeObservation::wasAdmitted)
+                .findFirst()
+                .<ClusterStep>map(node -> new Refuse(
+                        STALE_VOLUME,
+                        mayDeletePvc(node.ordinal())
+                                ? "the claim data-" + node.nodeId() + " was deleted, but is in use: delete the pod"
+                                : "your claim data-" + node.nodeId() + " already has a Raft log: replace it by an"
+                                        + " empty one, and delete the pod"))
+                .or(this::refuseForeignVolume)
+                .or(() -> Optional.of(new Wait("NodesStarting", waitingFor(absent))));
     }
 
     /**

@@ -34,6 +34,18 @@ public sealed interface ClusterStep {
      */
     record Form(String nodeId, String peerId, boolean founder, int minimumPeers) implements ClusterStep {}
 
+    /** Tells a node whose peer was removed to set its data aside, and to restart as a new peer. */
+    record Reset(String nodeId, String peerId) implements ClusterStep {
+        /** Returns what the user is told if this reset is not possible. */
+        public Refuse refusal(String reason) {
+            return new Refuse(
+                    ClusterPlan.STALE_VOLUME,
+                    "the old claim data-" + nodeId + " still exists from before the cluster was scaled down, and can't"
+                            + " be reused (" + reason + "): delete it and its pod, and the node will start with an"
+                            + " empty volume");
+        }
+    }
+
     /** Permanently records the volume from which a cluster continues after losing its majority. */
     record RecordRecovery(String survivor, long recoveryEpoch) implements ClusterStep {}
 

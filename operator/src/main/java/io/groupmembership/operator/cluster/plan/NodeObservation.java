@@ -2,6 +2,8 @@ package io.groupmembership.operator.cluster.plan;
 
 import io.groupmembership.protocol.api.RaftState;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A pod of the StatefulSet, and the state that its node reports.
@@ -41,6 +43,20 @@ public record NodeObservation(
 
     boolean isFormed() {
         return state.isPresent() && !isUnformed();
+    }
+
+    /** Whether the node has read its log, and its Raft server runs. Otherwise it reports no reliable configuration. */
+    boolean isRunning() {
+        return isFormed()
+                && !Set.of("starting", "closed").contains(state.orElseThrow().role());
+    }
+
+    /** Whether the node's own log shows that its peer is or was in the configuration. */
+    boolean wasAdmitted() {
+        return state.filter(raft -> raft.role().equals("removed")
+                        || Stream.concat(raft.peers().stream(), raft.oldPeers().stream())
+                                .anyMatch(peer -> isPeer(peer.peerId())))
+                .isPresent();
     }
 
     boolean isPeer(String peerId) {

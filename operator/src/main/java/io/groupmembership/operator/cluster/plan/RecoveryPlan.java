@@ -59,15 +59,8 @@ final class RecoveryPlan {
 
     /** If a recovery is recorded but the chosen node does not know yet, tells it to continue alone. */
     Optional<ClusterStep> resumeRecorded() {
-        long epoch = identity().recoveryEpoch();
-        return observed.nodes().stream()
-                .filter(node -> node.isFormed() && node.isPeer(identity().founder()))
-                .filter(node -> node.state()
-                        .map(state ->
-                                state.clusterId().equals(identity().clusterId()) && state.recoveryEpoch() == epoch - 1)
-                        .orElse(false))
-                .findFirst()
-                .map(node -> recoverIfOthersStillGone(node, epoch));
+        return observed.pendingSurvivor()
+                .map(node -> recoverIfOthersStillGone(node, identity().recoveryEpoch()));
     }
 
     /** The recovery was recorded while all other nodes were gone. This checks that again, right before it starts. */

@@ -25,6 +25,8 @@ public final class StepText {
                         + (identity.recoveryEpoch() > 0 ? ", from its backup" : "");
             case ClusterStep.Form form ->
                 "tell " + form.nodeId() + (form.founder() ? " to found the cluster" : " which cluster it belongs to");
+            case ClusterStep.Reset reset ->
+                "tell " + reset.nodeId() + " to replace its removed peer " + reset.peerId() + " by a new one";
             case ClusterStep.RecordRecovery recovery ->
                 "recover from " + recovery.survivor() + ", recovery epoch " + recovery.recoveryEpoch();
             case ClusterStep.Recover recover -> "tell " + recover.nodeId() + " to continue alone";

@@ -503,6 +503,13 @@ class ClusterPlanTest {
         }
 
         @Test
+        void aForeignVolumePreventsItOnlyInThePlaceOfAPeer() {
+            ObservationBuilder requested = lostMajority().requestRecoveryFrom("demo-0");
+            assertThat(requested.foreign("3f").next()).isInstanceOf(RecordRecovery.class);
+            refuses(requested.foreign("2f").next(), "StaleVolume", "demo-2");
+        }
+
+        @Test
         void aClusterWithAMajorityIsNotRecovered() {
             assertThat(three(3).requestRecoveryFrom("demo-0").next()).isEqualTo(new ForgetRecovery());
         }
@@ -547,8 +554,34 @@ class ClusterPlanTest {
         }
 
         @Test
-        void aVolumeThatWasLeftOverIsRefused() {
-            refuses(three(5).pvcs(0, 1, 2, 3).next(), "StaleVolume", "data-demo-3", "delete it");
+        void retainedVolumesStartOneAtATimeAndNotBesideAForeignOne() {
+            assertThat(three(5).pvcs(3).next()).isEqualTo(new RaiseReplicas(5));
+            assertThat(three(5).pvcs(3, 4).next()).isEqualTo(new RaiseReplicas(4));
+            ObservationBuilder four = three(5).pvcs(3, 4).replicas(4);
+            waits(four.silent(3).next(), "NodesStarting", "demo-3");
+            refuses(four.foreign("3f").next(), "StaleVolume", "data-demo-3");
+            assertThat(four.outsider("3d", "removed", "0a").next()).isEqualTo(new RaiseReplicas(5));
+        }
+
+        @Test
+        void aRemovedPeerIsResetHoweverMuchItKnowsOfItsRemoval() {
+            ObservationBuilder observed = three(5).replicas(5).admissible("4e");
+            ClusterStep reset = new ClusterStep.Reset("demo-3", ObservationBuilder.peerId("3d"));
+            assertThat(observed.outsider("3d", "candidate", "0a", "3d").next()).isEqualTo(reset);
+            assertThat(observed.outsider("3d", "removed", "0a").next()).isEqualTo(reset);
+            assertThat(observed.changingFrom("0a", "3d")
+                            .outsider("3d", "follower", "0a")
+                            .next())
+                    .isEqualTo(reset);
+            assertThat(observed.outdated(3).next()).isEqualTo(new RestartPod("demo-3", "its template is outdated"));
+            waits(observed.terminating(3).next(), "NodesStarting", "demo-3");
+        }
+
+        @Test
+        void aNodeThatHasNotReadItsLogIsAwaitedAndOneThatWasCatchingUpIsAdmitted() {
+            ObservationBuilder observed = three(5).replicas(5).admissible("4e");
+            waits(observed.outsider("3d", "starting").next(), "NodesStarting", "demo-3");
+            isChangeTo(observed.outsider("3d", "follower", "0a", "1b", "2c").next(), "0a", "1b", "2c", "3d");
         }
 
         @Test
@@ -604,6 +637,30 @@ class ClusterPlanTest {
         @Test
         void leadershipIsMovedToANodeThatStays() {
             assertThat(five(3).next()).isEqualTo(new MoveLeadership("demo-4", "demo-0"));
+        }
+
+        @Test
+        void theFirstSurplusNodeGivesUpLeadershipToo() {
+            ObservationBuilder led =
+                    five(3).configuration("3d", "0a", "1b", "2c", "3d", "4e").running("0a", "1b", "2c", "3d", "4e");
+            assertThat(led.silent(0).next()).isEqualTo(new MoveLeadership("demo-3", "demo-1"));
+            ObservationBuilder onlySurplus = five(1).silent(0);
+            waits(onlySurplus.next(), "NoSuccessor");
+        }
+
+        @Test
+        void exactlyAMajorityIsEnoughForARemoval() {
+            ObservationBuilder led =
+                    five(3).configuration("0a", "0a", "1b", "2c", "3d", "4e").running("0a", "1b", "2c", "3d", "4e");
+            isChangeTo(led.silent(1).next(), "0a", "1b", "2c", "3d");
+            refuses(led.silent(2).next(), "UnsafeScaleDown", "only 2 of 4");
+        }
+
+        @Test
+        void onlySurplusVolumesOfTheOperatorAreDeleted() {
+            assertThat(three(3).pvcs(3).deletingVolumes().next()).isEqualTo(new DeleteVolume(3));
+            assertThat(three(3).gone(2).deletingVolumes().next()).isEqualTo(new Done());
+            assertThat(three(3).userCreatedPvcs(3).deletingVolumes().next()).isEqualTo(new Done());
         }
 
         @Test

@@ -187,6 +187,11 @@ public final class ObservationBuilder {
         return this;
     }
 
+    /** A node outside the configuration, with the role and the peers that it reports. */
+    ObservationBuilder outsider(String peer, String role, String... knownPeers) {
+        return node(ordinal(peer), Optional.of(state(peer, CLUSTER_ID, role, List.of(knownPeers))));
+    }
+
     ObservationBuilder foreign(String peer) {
         return node(
                 ordinal(peer), Optional.of(state(peer, "c0ffee00-0000-4000-8000-00000000000f", "follower", List.of())));

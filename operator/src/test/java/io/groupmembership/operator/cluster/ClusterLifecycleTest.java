@@ -1,0 +1,370 @@
+package io.groupmembership.operator.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.events.v1.Event;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.groupmembership.crds.ApiGroup;
+import io.groupmembership.crds.Conditions;
+import io.groupmembership.crds.GroupMembershipCluster;
+import io.groupmembership.crds.GroupMembershipClusterSpec;
+import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.operator.certificate.CertificateTimes;
+import io.groupmembership.operator.cluster.manifests.NodeManifests;
+import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.event.EventWriter;
+import io.groupmembership.operator.kubernetes.ApiServerInMemory;
+import io.groupmembership.operator.kubernetes.OwnershipGuard;
+import io.groupmembership.operator.kubernetes.WatchedNamespaces;
+import io.groupmembership.operator.pod.PodList;
+import io.groupmembership.operator.settings.DefaultImage;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The real reconciler forms, scales, restarts and repairs a cluster on an API server in memory. It takes turns with a
+ * model of Kubernetes, and no turn may cost the nodes their majority or break a rule of {@link FakeNodes}.
+ */
+class ClusterLifecycleTest {
+    private static final ClusterNames NAMES = new ClusterNames("shop", "demo");
+    private static final int MAX_TURNS = 60;
+
+    private final ApiServerInMemory server = new ApiServerInMemory();
+    private final KubernetesClient kubernetes = server.client();
+    private final FakeNodes nodes = new FakeNodes(NAMES);
+    private final FakeStatefulSetController controller = new FakeStatefulSetController(kubernetes, NAMES, nodes);
+    private final NodeConnections connections = new NodeConnections(
+            kubernetes,
+            WatchedNamespaces.ALL,
+            new PodList(List.of()),
+            new CertificateTimes(Duration.ofDays(90), Duration.ofMinutes(5), Duration.ofMinutes(10)),
+            InstantSource.system(),
+            _ -> nodes.client());
+    private ClusterReconciler reconciler = newReconciler();
+    private boolean restartsOperator;
+
+    ClusterLifecycleTest() throws IOException {}
+
+    @AfterEach
+    void close() {
+        connections.clusters().forEach(connections::forget);
+        nodes.close();
+        server.close();
+    }
+
+    @Test
+    void retainedVolumesServeNewPeersAlthoughTheOperatorRestartsAtEachStep() throws Exception {
+        form(3);
+        scale(5);
+        List<String> pvcs = controller.pvcUids();
+        List<String> peers = nodes.peerIds();
+        nodes.elect(3);
+        restartsOperator = true;
+
+        int before = steps().size();
+        scale(3);
+        assertThat(steps().stream().skip(before).map(Event::getReason))
+                .containsExactly("MoveLeadership", "Configure", "Configure", "LowerReplicas");
+        assertThat(controller.pvcUids()).hasSize(5).isEqualTo(pvcs);
+        scale(5);
+
+        assertThat(controller.pvcUids()).isEqualTo(pvcs);
+        assertThat(nodes.peerIds()).containsAll(peers.subList(0, 3)).doesNotContainAnyElementsOf(peers.subList(3, 5));
+    }
+
+    @Test
+    void aScaleDownThatIsReversedAfterAnyStepFinishes() throws Exception {
+        form(3);
+        changeSpec("'storage': {'whenScaled': 'Delete'}");
+        String first = controller.pvcUids().getFirst();
+
+        for (int turns = 1; turns <= 4; turns++) {
+            changeSpec("'replicas': 1");
+            takeTurns(turns);
+            scale(3);
+        }
+        scale(1);
+
+        assertThat(controller.pvcUids()).containsExactly(first);
+    }
+
+    enum Obstacle {
+        USERS_PVC("your claim data-demo-3 already has a Raft log"),
+        FOREIGN_VOLUME("the volume of demo-3 belongs to cluster other"),
+        OLDER_IMAGE("the node's image is older than 0.5.0"),
+        NO_ROOM("the volume needs 9 MiB more");
+
+        private final String message;
+
+        Obstacle(String message) {
+            this.message = message;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRefusedNodeKeepsItsDataAndBlocksNeitherARepairNorScalingBack(Obstacle obstacle) throws Exception {
+        form(5);
+        scale(3);
+        FakeNodes.Volume volume = controller.volume(3);
+        String peerId = volume.peerId;
+        switch (obstacle) {
+            case USERS_PVC -> disown(3);
+            case FOREIGN_VOLUME -> volume.clusterId = "other";
+            case OLDER_IMAGE -> volume.resetStatus = 404;
+            case NO_ROOM -> volume.resetStatus = 409;
+        }
+
+        changeSpec("'replicas': 5");
+        awaitReason("StaleVolume");
+        assertThat(ready().getMessage()).contains(obstacle.message, "data-demo-3");
+        assertThat(cluster().get().getStatus().leader()).isEqualTo("demo-0");
+
+        controller.deleteVolume(1);
+        takeTurnsUntil(() -> nodes.isReady(1));
+        scale(3);
+
+        assertThat(controller.volume(3).peerId).isEqualTo(peerId);
+    }
+
+    @Test
+    void aUsersPvcIsNeitherDeletedNorResized() throws Exception {
+        form(3);
+        disown(2);
+        List<String> pvcs = controller.pvcUids();
+
+        changeSpec("'storage': {'whenScaled': 'Delete', 'size': '2Gi'}");
+        awaitReason("AllNodesReady");
+        assertThat(IntStream.range(0, 3)
+                        .mapToObj(ordinal -> NodeManifests.size(
+                                        controller.pvc(ordinal).get())
+                                .orElseThrow()
+                                .toString()))
+                .containsExactly("2Gi", "2Gi", "1Gi");
+        scale(1);
+
+        assertThat(controller.pvcUids()).containsExactly(pvcs.get(0), pvcs.get(2));
+    }
+
+    @Test
+    void aNewImageRestartsOneNodeAtATimeWithinTheDisruptionBudgetAndTheLeaderLast() throws Exception {
+        form(3);
+        List<String> peers = nodes.peerIds();
+        Map<Integer, Pod> pods = controller.pods();
+        server.allowEvictions(false);
+
+        changeSpec("'image': 'node:2'");
+        awaitReason("DisruptionBudget");
+        assertThat(controller.pods()).isEqualTo(pods);
+        int before = steps().size();
+        server.allowEvictions(true);
+        awaitReason("AllNodesReady");
+
+        assertThat(steps().stream().skip(before).map(event -> event.getNote().replaceFirst(":.*", "")))
+                .containsExactly(
+                        "restart demo-1", "restart demo-2", "move leadership from demo-0 to demo-1", "restart demo-0");
+        assertThat(cluster().get().getStatus().image()).isEqualTo("node:2");
+        assertThat(nodes.peerIds()).isEqualTo(peers);
+    }
+
+    @Test
+    void aNodeThatIsBeingDeletedOrIsNotReadyHoldsBackARestart() throws Exception {
+        form(3);
+        Pod before = controller.pod(1).get();
+        controller
+                .pod(0)
+                .edit(pod -> pod.edit()
+                        .editMetadata()
+                        .withFinalizers("test/slow")
+                        .endMetadata()
+                        .build());
+        controller.pod(0).delete();
+
+        changeSpec("'image': 'node:2'");
+        awaitReason("NodesStarting");
+        assertThat(controller.pod(1).get()).isEqualTo(before);
+
+        // it follows the leader, but has not caught up
+        controller
+                .pod(2)
+                .editStatus(pod -> pod.edit()
+                        .editStatus()
+                        .editFirstCondition()
+                        .withStatus("False")
+                        .endCondition()
+                        .endStatus()
+                        .build());
+        reconcile();
+        assertThat(cluster().get().getStatus().nodes().get(2).ready()).isFalse();
+    }
+
+    @Test
+    void aDeletedStatefulSetComesBackWithAllVotersAndTheirVolumes() throws Exception {
+        form(3);
+        List<String> pvcs = controller.pvcUids();
+        kubernetes.apps().statefulSets().inNamespace("shop").delete();
+
+        scale(1);
+
+        assertThat(controller.pvcUids()).isEqualTo(pvcs);
+        assertThat(OwnershipGuard.isLabelled(controller.pvc(0).get())).isTrue();
+    }
+
+    @Test
+    void aLostMajorityIsRecoveredOnlyOnceTheOtherVolumesCannotReturn() throws Exception {
+        form(3);
+        String survivor = nodes.peerIds().getFirst();
+        controller.deleteVolume(1);
+        controller.disconnect(2);
+        patch("{'metadata': {'annotations': {'" + ApiGroup.RECOVER_FROM_ANNOTATION + "': 'demo-0'}}}");
+        takeTurnsUntil(() -> ready().getMessage().startsWith("the volumes of demo-2 may still exist"));
+
+        // either the PVC or the pod is enough to keep the volume
+        controller.pod(2).delete();
+        reconcile();
+        assertThat(ready().getReason()).isEqualTo("RecoveryRefused");
+        controller.runOneRound();
+        controller.pvc(2).delete();
+        reconcile();
+        assertThat(ready().getReason()).isEqualTo("RecoveryRefused");
+
+        controller.deleteVolume(2);
+        controller.reconnectAll();
+        awaitReason("AllNodesReady");
+
+        assertThat(nodes.peerIds()).hasSize(3).contains(survivor);
+        assertThat(cluster().get().getStatus().recoveryEpoch()).isOne();
+        assertThat(cluster().get().getMetadata().getAnnotations().get(ApiGroup.RECOVER_FROM_ANNOTATION))
+                .isNull();
+    }
+
+    @Test
+    void aRestoredClusterWaitsForItsBackupAndIsNeverFoundedAgain() throws Exception {
+        create();
+        changeSpec("'replicas': 1, 'startFrom': 'Backup'");
+        awaitReason("WaitingForBackup");
+        controller.volume(0).epoch = 4;
+        awaitReason("AllNodesReady");
+        assertThat(cluster().get().getStatus().recoveryEpoch()).isEqualTo(4);
+
+        controller.deleteVolume(0);
+
+        awaitReason("DataLost");
+    }
+
+    private void create() {
+        kubernetes
+                .resource(GroupMembershipCluster.of("shop", "demo", GroupMembershipClusterSpec.EMPTY))
+                .create();
+    }
+
+    private void form(int replicas) throws InterruptedException {
+        create();
+        scale(replicas);
+    }
+
+    private void scale(int replicas) throws InterruptedException {
+        changeSpec("'replicas': " + replicas);
+        awaitReason("AllNodesReady");
+        assertThat(nodes.peerIds()).hasSize(replicas);
+        assertThat(controller.pods()).hasSize(replicas);
+    }
+
+    /** Makes a PVC look as if a user had created it. */
+    private void disown(int ordinal) {
+        PersistentVolumeClaim pvc = controller.pvc(ordinal).get();
+        pvc.getMetadata().setLabels(Map.of());
+        kubernetes.resource(pvc).update();
+    }
+
+    private void changeSpec(String fields) {
+        patch("{'spec': {" + fields + "}}");
+    }
+
+    private void patch(String json) {
+        cluster().patch(PatchContext.of(PatchType.JSON_MERGE), json.replace('\'', '"'));
+    }
+
+    private void awaitReason(String reason) throws InterruptedException {
+        takeTurnsUntil(() -> ready().getReason().equals(reason));
+    }
+
+    private void takeTurnsUntil(BooleanSupplier done) throws InterruptedException {
+        for (int turn = 0; turn < MAX_TURNS; turn++) {
+            takeTurns(1);
+            if (done.getAsBoolean()) {
+                return;
+            }
+        }
+        throw new AssertionError("the cluster stays at " + ready());
+    }
+
+    private void takeTurns(int turns) throws InterruptedException {
+        for (int turn = 0; turn < turns; turn++) {
+            boolean hadMajority = nodes.hasMajority();
+            reconcile();
+            controller.runOneRound();
+            assertThat(nodes.violations()).isEmpty();
+            assertThat(hadMajority && !nodes.hasMajority())
+                    .as("the majority was lost")
+                    .isFalse();
+        }
+    }
+
+    @SuppressWarnings("NullAway") // the reconciler does not use its context
+    private void reconcile() throws InterruptedException {
+        if (restartsOperator) {
+            reconciler = newReconciler();
+        }
+        reconciler
+                .reconcile(cluster().get(), null)
+                .getResource()
+                .ifPresent(updated -> kubernetes.resource(updated).updateStatus());
+    }
+
+    private ClusterReconciler newReconciler() {
+        return new ClusterReconciler(
+                kubernetes,
+                connections,
+                new EventWriter(kubernetes, "operator", InstantSource.system()),
+                new ClusterReconcilerTest.Looks(),
+                new DefaultImage("node:1"),
+                InstantSource.system());
+    }
+
+    /** The events of steps, in the order in which a real API server lists them. */
+    private List<Event> steps() {
+        return kubernetes.events().v1().events().inNamespace("shop").list().getItems().stream()
+                .filter(event -> event.getAction().equals("Step"))
+                .sorted(Comparator.comparing(event -> event.getMetadata().getName()))
+                .toList();
+    }
+
+    private Condition ready() {
+        return Conditions.find(cluster().get().getStatus().conditions(), GroupMembershipClusterStatus.READY)
+                .orElseThrow();
+    }
+
+    private Resource<GroupMembershipCluster> cluster() {
+        return kubernetes
+                .resources(GroupMembershipCluster.class)
+                .inNamespace("shop")
+                .withName("demo");
+    }
+}
