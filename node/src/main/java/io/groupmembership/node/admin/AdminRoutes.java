@@ -1,6 +1,5 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.protocol.api.ResetRequest;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -32,6 +31,7 @@ import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.LeaderRequest;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.RecoverRequest;
+import io.groupmembership.protocol.api.ResetRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

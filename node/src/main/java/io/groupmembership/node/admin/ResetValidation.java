@@ -1,11 +1,11 @@
 package io.groupmembership.node.admin;
 
-import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.node.http.problem.Problems;
-import org.jspecify.annotations.Nullable;
 import io.groupmembership.node.identity.NodeIdentity;
-import java.util.List;
+import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.api.ResetRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Validates a request to reset a peer. It must name this peer, so a late request can't reset its successor. */
 final class ResetValidation {

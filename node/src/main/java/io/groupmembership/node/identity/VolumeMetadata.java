@@ -36,8 +36,11 @@ public record VolumeMetadata(
     static final int FORMAT = 1;
 
     /** Files that an empty volume may have: from the file system, an interrupted write, or a reset. */
-    static final Set<String> IGNORED_FILES =
-            Set.of("lost+found", DataDirectoryLock.FILE_NAME, FILE_NAME + DurableFile.TEMPORARY_SUFFIX, RetainedData.DIRECTORY);
+    static final Set<String> IGNORED_FILES = Set.of(
+            "lost+found",
+            DataDirectoryLock.FILE_NAME,
+            FILE_NAME + DurableFile.TEMPORARY_SUFFIX,
+            RetainedData.DIRECTORY);
 
     private static final Set<String> RESTORE_FILES = Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME);
 

@@ -1,7 +1,5 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.node.identity.RetainedData;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
@@ -17,6 +15,7 @@ import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.RecoveryRecord;
+import io.groupmembership.node.identity.RetainedData;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.budget.StateBudget;
@@ -52,6 +51,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;

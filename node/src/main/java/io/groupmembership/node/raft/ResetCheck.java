@@ -1,21 +1,19 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.node.raft.replica.UnavailableException;
-import io.groupmembership.protocol.tls.ReloadingTls;
-import io.groupmembership.node.raft.replica.RefusedException;
-import java.util.Map;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.HashMap;
-import java.util.Comparator;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.ReadQuorum;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.budget.NodeCapacity;
+import io.groupmembership.node.raft.replica.RefusedException;
+import io.groupmembership.node.raft.replica.UnavailableException;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.tls.ReloadingTls;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +24,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.retry.RetryPolicies;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that this peer may be reset: its cluster no longer counts on it, and the volume has room for a new peer. It

@@ -1,31 +1,34 @@
 package io.groupmembership.node.admin;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.groupmembership.node.http.problem.ProblemException;
+import io.groupmembership.node.identity.ClusterFormation;
+import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeMetadata;
+import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.api.ResetRequest;
+import io.groupmembership.protocol.cluster.NodePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.groupmembership.protocol.api.ResetRequest;
-import io.groupmembership.protocol.api.RaftState;
-import io.groupmembership.node.http.problem.ProblemException;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.groupmembership.protocol.cluster.NodePorts;
-import io.groupmembership.node.identity.NodeIdentity;
-import java.util.List;
-import java.io.IOException;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.groupmembership.node.identity.ClusterFormation;
-import java.util.ArrayList;
+
 class ResetValidationTest {
     private static final String CLUSTER = "c0ffee00-0000-4000-8000-000000000000";
     private static final String SELF = "demo-1.11111111-0000-4000-8000-000000000000";
     private static final RaftState.Peer OTHER = NodePorts.ofBase(7700).peer("demo-0." + CLUSTER, "127.0.0.1");
 
     private final ObjectMapper json = new ObjectMapper();
-    private final ObjectNode request = json.valueToTree(new ResetRequest(SELF, CLUSTER, 2L, new ArrayList<>(List.of(OTHER)), 5L));
+    private final ObjectNode request =
+            json.valueToTree(new ResetRequest(SELF, CLUSTER, 2L, new ArrayList<>(List.of(OTHER)), 5L));
 
     @TempDir
     Path directory;
@@ -58,7 +61,8 @@ class ResetValidationTest {
     }
 
     private ResetValidation.Reset validate() throws IOException {
-        VolumeMetadata volume = new VolumeMetadata(1, "demo-1", SELF, new ClusterFormation(CLUSTER, "demo", 2, false, 1), null);
+        VolumeMetadata volume =
+                new VolumeMetadata(1, "demo-1", SELF, new ClusterFormation(CLUSTER, "demo", 2, false, 1), null);
         return ResetValidation.validate(
                 json.treeToValue(request, ResetRequest.class),
                 NodeIdentity.ofVolume(directory, volume, "127.0.0.1", "127.0.0.1", 7700));

@@ -1,16 +1,16 @@
 package io.groupmembership.node.identity;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VolumeMetadataTest {
     private static final ClusterFormation FORMATION =
@@ -74,7 +74,8 @@ class VolumeMetadataTest {
         RetainedData.beginReset(directory);
         Path retained = directory.resolve("retained").resolve(old.peerId());
         for (String name : List.of("raft", "raft.started", "volume.json.reset").subList(0, moves)) {
-            Files.move(directory.resolve(name), Files.createDirectories(retained).resolve(name.replace(".reset", "")));
+            Files.move(
+                    directory.resolve(name), Files.createDirectories(retained).resolve(name.replace(".reset", "")));
         }
 
         VolumeMetadata.prepare(directory);

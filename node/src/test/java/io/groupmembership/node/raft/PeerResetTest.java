@@ -1,37 +1,37 @@
 package io.groupmembership.node.raft;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.groupmembership.node.identity.ClusterFormation;
+import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeMetadata;
-import java.util.UUID;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import io.groupmembership.node.raft.configuration.RaftAdministrator;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.protocol.api.RaftState;
-import org.apache.ratis.server.RaftServer;
-import io.groupmembership.node.raft.configuration.RaftAdministrator;
-import java.nio.file.Path;
-import java.util.OptionalInt;
-import java.util.Optional;
 import io.groupmembership.protocol.cluster.NodePorts;
-import io.groupmembership.node.identity.NodeIdentity;
-import java.util.Map;
-import java.util.List;
-import java.io.IOException;
-import java.util.HashMap;
 import io.groupmembership.testing.FreePorts;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletionException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import io.groupmembership.node.identity.ClusterFormation;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A removed peer of a real Raft group becomes a new one, but only if the group confirms its removal. */
 @Tag("slow")
@@ -71,11 +71,17 @@ class PeerResetTest {
         RaftNode removed = removeWhileDownAndRestart();
         // the leader answers its first request for a vote with the order to shut down
         RaftServer.Division division = removed.division().orElseThrow();
-        RequestVoteReplyProto reply = division.getRaftServer().getServerRpc().requestVote(RequestVoteRequestProto.newBuilder()
-                .setServerRequest(new LeaderRequests(division.getId(), leader.division().orElseThrow()).after(0, -1).getServerRequest())
-                .setPreVote(true)
-                .setCandidateLastEntry(division.getRaftLog().getLastEntryTermIndex().toProto())
-                .build());
+        RequestVoteReplyProto reply = division.getRaftServer()
+                .getServerRpc()
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(new LeaderRequests(
+                                        division.getId(), leader.division().orElseThrow())
+                                .after(0, -1)
+                                .getServerRequest())
+                        .setPreVote(true)
+                        .setCandidateLastEntry(
+                                division.getRaftLog().getLastEntryTermIndex().toProto())
+                        .build());
         assertThat(reply.getShouldShutdown()).isFalse();
 
         removed.reset(remaining, 0);
@@ -99,7 +105,8 @@ class PeerResetTest {
         try (LogLines log = LogLines.of("org.apache.ratis.grpc.server.GrpcLogAppender")) {
             CompletableFuture<RaftState> change = admit(third.self());
             String refusal = "this node is " + successor.self().peerId();
-            Awaitility.await().until(() -> change.isDone() || log.all().stream().anyMatch(line -> line.contains(refusal)));
+            Awaitility.await()
+                    .until(() -> change.isDone() || log.all().stream().anyMatch(line -> line.contains(refusal)));
         }
 
         assertThat(leader.status().state().peers()).isEqualTo(remaining);
@@ -109,7 +116,8 @@ class PeerResetTest {
 
     @Test
     void aVoterIsNotResetWhateverTheCallerClaims() {
-        assertThatThrownBy(() -> third.reset(leader.status().state().peers(), 0)).hasMessageContaining("is in the configuration");
+        assertThatThrownBy(() -> third.reset(leader.status().state().peers(), 0))
+                .hasMessageContaining("is in the configuration");
         assertThatThrownBy(() -> third.reset(remaining, 0)).hasMessageContaining("no majority");
 
         assertUntouched(third);
@@ -118,11 +126,14 @@ class PeerResetTest {
     @Test
     void aResetNeedsRoomAndAMajorityAndNoChangeInProgress() throws Exception {
         RaftNode removed = removeWhileDownAndRestart();
-        assertThatThrownBy(() -> removed.reset(remaining, 1L << 50)).isInstanceOf(RefusedException.class).hasMessageContaining("MiB more");
+        assertThatThrownBy(() -> removed.reset(remaining, 1L << 50))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("MiB more");
 
         // this peer never catches up, because another one has its address
         RaftState.Peer at = removed.self();
-        var _ = admit(new RaftState.Peer("demo-3." + UUID.randomUUID(), at.address(), at.clientAddress(), at.adminAddress()));
+        var _ = admit(
+                new RaftState.Peer("demo-3." + UUID.randomUUID(), at.address(), at.clientAddress(), at.adminAddress()));
         Awaitility.await().until(() -> leader.knownFollowers().containsKey("demo-3"));
         assertThatThrownBy(() -> removed.reset(remaining, 0)).hasMessageContaining("the configuration is changing");
 
@@ -136,19 +147,23 @@ class PeerResetTest {
     void aPeerWhoseLogHasItsRemovalSaysSo() throws Exception {
         awaitHealthyFollowers();
         changeTo(List.of(follower.self(), third.self())).join();
-        Awaitility.await().until(() -> Thread.getAllStackTraces().keySet().stream().noneMatch(this::isLeaderThread));
+        Awaitility.await()
+                .until(() -> Thread.getAllStackTraces().keySet().stream().noneMatch(this::isLeaderThread));
 
         assertThat(start("demo-0").status().state().role()).isEqualTo("removed");
     }
 
     /** A leader that has removed itself closes its log on this thread. */
     private boolean isLeaderThread(Thread thread) {
-        return thread.getName().startsWith(leader.self().peerId()) && thread.getName().endsWith("LeaderStateImpl");
+        return thread.getName().startsWith(leader.self().peerId())
+                && thread.getName().endsWith("LeaderStateImpl");
     }
 
     private void assertUntouched(RaftNode node) {
         assertThat(node.status().state().role()).isNotEqualTo("closed");
-        assertThat(directory.resolve("demo-2/volume.json")).content().contains(third.self().peerId());
+        assertThat(directory.resolve("demo-2/volume.json"))
+                .content()
+                .contains(third.self().peerId());
     }
 
     private RaftNode removeWhileDownAndRestart() throws IOException {
@@ -182,9 +197,14 @@ class PeerResetTest {
         if (volume.formed().isEmpty()) {
             volume = volume.form(new ClusterFormation(clusterId, "demo", 0, nodeId.equals("demo-0"), 1), data);
         }
-        int basePort = basePorts.computeIfAbsent(nodeId, _ -> FreePorts.row(NodePorts.ofBase(1).raftAdmin()));
+        int basePort = basePorts.computeIfAbsent(
+                nodeId, _ -> FreePorts.row(NodePorts.ofBase(1).raftAdmin()));
         NodeIdentity identity = NodeIdentity.ofVolume(data, volume, "127.0.0.1", "127.0.0.1", basePort);
-        RaftNode node = new RaftNode(identity, TestCluster.settings(identity, OptionalInt.empty()), Optional.empty(), (_, line) -> exits.add(line));
+        RaftNode node = new RaftNode(
+                identity,
+                TestCluster.settings(identity, OptionalInt.empty()),
+                Optional.empty(),
+                (_, line) -> exits.add(line));
         node.start();
         running.put(nodeId, node);
         return node;

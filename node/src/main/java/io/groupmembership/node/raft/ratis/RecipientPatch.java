@@ -38,8 +38,10 @@ final class RecipientPatch implements ServerInterceptor {
                 }
                 RaftPeerId self = server.get().getId();
                 ByteString recipient = switch (message) {
-                    case AppendEntriesRequestProto entries -> entries.getServerRequest().getReplyId();
-                    case InstallSnapshotRequestProto chunk -> chunk.getServerRequest().getReplyId();
+                    case AppendEntriesRequestProto entries ->
+                        entries.getServerRequest().getReplyId();
+                    case InstallSnapshotRequestProto chunk ->
+                        chunk.getServerRequest().getReplyId();
                     default -> self.toByteString();
                 };
                 refused = !recipient.equals(self.toByteString());

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.client.WatcherException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 
 /** Does something each time that the operator reports a step of a cluster, while the step is fresh. */
 final class OperatorStepHook implements AutoCloseable {
@@ -15,8 +15,8 @@ final class OperatorStepHook implements AutoCloseable {
     private final Instant since = Instant.now();
     private final Watch watch;
 
-    /** @param action with the count of the step, from 0 */
-    OperatorStepHook(Namespace namespace, String cluster, IntConsumer action) {
+    /** @param action gets the event's message, and the count of the step from 0 */
+    OperatorStepHook(Namespace namespace, String cluster, ObjIntConsumer<String> action) {
         this.watch = namespace
                 .client()
                 .events()
@@ -32,7 +32,7 @@ final class OperatorStepHook implements AutoCloseable {
                                 && Instant.parse(event.getMetadata().getCreationTimestamp())
                                         .isAfter(since)) {
                             words.add(event.getReason());
-                            action.accept(words.size() - 1);
+                            action.accept(event.getNote(), words.size() - 1);
                         }
                     }
 

@@ -7,6 +7,8 @@ import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.e2e.client.VerifiedJoinLoad;
 import io.groupmembership.testing.Needs;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -65,7 +67,7 @@ class ScalingIT {
     @Test
     @Order(2)
     void theOperatorIsKilledAtEachStep() throws Exception {
-        try (OperatorStepHook steps = new OperatorStepHook(namespace, "demo", _ -> killOperator())) {
+        try (OperatorStepHook steps = new OperatorStepHook(namespace, "demo", (_, _) -> killOperator())) {
             VerifiedJoinLoad stream = joins("no-operator");
             upAndDown(stream);
             end("3 -> 5 -> 3, the operator killed after " + steps.words(), stream);
@@ -77,21 +79,49 @@ class ScalingIT {
     @Order(3)
     void aNodeIsKilledAtEachStep() throws Exception {
         VerifiedJoinLoad stream = joins("no-node");
-        try (OperatorStepHook steps = new OperatorStepHook(
-                namespace,
-                "demo",
-                count -> namespace.kubectl(
-                        "delete",
-                        "pod",
-                        "demo-" + count % 3,
-                        "--ignore-not-found",
-                        "--grace-period=0",
-                        "--force",
-                        "--wait=false"))) {
+        try (OperatorStepHook steps =
+                new OperatorStepHook(namespace, "demo", (_, count) -> deletePod("demo-" + count % 3))) {
             upAndDown(stream);
             end("3 -> 5 -> 3, a node killed after " + steps.words(), stream);
             assertThat(steps.words()).hasSizeGreaterThanOrEqualTo(4);
         }
+    }
+
+    @Test
+    @Order(4)
+    void retainedVolumesAreReusedAlthoughTheOperatorAndTheReturningNodeAreKilledAtEachStep() throws Exception {
+        namespace.kubectl(
+                "patch", "gmc/demo", "--type=merge", "-p", "{\"spec\":{\"storage\":{\"whenScaled\":\"Retain\"}}}");
+        scale(5);
+        VerifiedJoinLoad stream = joins("retained");
+        for (int smaller : List.of(1, 3)) {
+            List<String> before = peerIds();
+            scale(smaller, 5);
+            stream.awaitMore(50);
+            try (OperatorStepHook steps =
+                    new OperatorStepHook(namespace, "demo", (message, _) -> killOperatorAndNodeOf(message))) {
+                scale(5);
+                System.out.println(smaller + " -> 5, killed after " + steps.words());
+                assertThat(steps.words()).contains("Reset");
+            }
+            namespace.assertRaftConfiguration("demo", 5);
+            assertThat(peerIds()).filteredOn(before::contains).hasSize(smaller);
+            stream.awaitMore(50);
+        }
+        end("5 -> 1 -> 5 -> 3 -> 5", stream);
+    }
+
+    private List<String> peerIds() {
+        return namespace.get("demo", "/v1/raft").required("peers").findValuesAsText("peerId");
+    }
+
+    private void killOperatorAndNodeOf(String message) {
+        killOperator();
+        Pattern.compile("demo-\\d").matcher(message).results().findFirst().ifPresent(node -> deletePod(node.group()));
+    }
+
+    private void deletePod(String name) {
+        namespace.kubectl("delete", "pod", name, "--ignore-not-found", "--grace-period=0", "--force", "--wait=false");
     }
 
     /** Each node answers for the members that it monitors. */
@@ -118,11 +148,15 @@ class ScalingIT {
     }
 
     private void scale(int replicas) {
+        scale(replicas, replicas);
+    }
+
+    private void scale(int replicas, int volumes) {
         namespace.kubectl("scale", "gmc/demo", "--replicas=" + replicas);
         namespace.awaitReady("demo", replicas);
         namespace.await(
-                "only " + replicas + " pods and volumes are left",
-                () -> namespace.pods("groupmembership.io/cluster", "demo").size() == replicas && claims() == replicas);
+                "only " + replicas + " pods and " + volumes + " volumes are left",
+                () -> namespace.pods("groupmembership.io/cluster", "demo").size() == replicas && claims() == volumes);
     }
 
     private int claims() {
