@@ -88,12 +88,14 @@ class PowerLossIT {
     private void assertAllNodesHaveTheAcknowledgedKeys() {
         for (ChaosNode node : rig.usual()) {
             for (String key : acknowledged) {
-                String read = "a read at " + node.nodeId + " after the power loss";
-                NodeApi.Answer answer = await(read)
-                        .atMost(Nodes.TIMEOUT)
+                NodeApi.Answer answer = await("an answer of " + node.nodeId)
+                        .atMost(ChaosCluster.REPAIR_TIMEOUT)
+                        .failFast(
+                                "data was lost, so the node refuses its volume",
+                                () -> node.lastWords().contains("gm nodes replace"))
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> node.api().get(WrittenKeys.path(key)), one -> one.status() != 503);
-                assertThat(answer.text()).as(read).isEqualTo(key);
+                assertThat(answer.text()).as("data was lost on %s", node.nodeId).isEqualTo(key);
             }
         }
     }
