@@ -122,7 +122,8 @@ class DetectionOnThreeNodesTest {
         // When
         cluster.nodeIds().stream().filter(nodeId -> !nodeId.equals(leader)).forEach(cluster::stop);
         // Then
-        await().atMost(TestCluster.TIMEOUT)
+        await("the leader steps down")
+                .atMost(TestCluster.TIMEOUT)
                 .until(() -> !cluster.node(leader).status().isLeader());
     }
 

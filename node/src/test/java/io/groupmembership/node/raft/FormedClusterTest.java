@@ -149,7 +149,7 @@ class FormedClusterTest {
         List<AppendEntriesRequestProto> sent = failFirstRequestTo(joiner);
         admit(leader(), joiner);
 
-        Awaitility.await()
+        Awaitility.await("the new node has the log")
                 .atMost(TestCluster.TIMEOUT)
                 .until(() -> joiner.status().ready());
         assertThat(sent).hasSizeGreaterThan(1);

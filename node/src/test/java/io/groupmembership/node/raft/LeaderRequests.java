@@ -1,8 +1,12 @@
 package io.groupmembership.node.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -21,5 +25,19 @@ public record LeaderRequests(RaftPeerId leader, RaftServer.Division follower) {
                 ? request
                 : request.setPreviousLog(
                         TermIndexProto.newBuilder().setTerm(term).setIndex(index));
+    }
+
+    /** Makes the follower ask for votes at once, without a pre-vote, as in a leadership transfer. */
+    public void startElection() throws IOException {
+        StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(after(0, -1).getServerRequest())
+                .setLeaderLastEntry(
+                        follower.getRaftLog().getLastEntryTermIndex().toProto())
+                .build();
+        assertThat(follower.getRaftServer()
+                        .startLeaderElection(request)
+                        .getServerReply()
+                        .getSuccess())
+                .isTrue();
     }
 }

@@ -220,7 +220,7 @@ class RaftNodeTest {
 
             node.division().orElseThrow().close();
 
-            Awaitility.await()
+            Awaitility.await("the node exits")
                     .atMost(TestCluster.TIMEOUT)
                     .until(() -> cluster.exits().stream().anyMatch(end -> end.contains("the Raft division closed")));
         }
@@ -324,7 +324,7 @@ class RaftNodeTest {
             for (int i = 0; i < 50; i++) {
                 String key = "default/" + i;
                 await(leader.submit(put(key, "value")));
-                Awaitility.await()
+                Awaitility.await("the follower has the key")
                         .pollInterval(Duration.ofMillis(2))
                         .atMost(Duration.ofNanos(deadlineNanos - System.nanoTime()))
                         .until(() -> follower.read(state -> state.kv(key)).isPresent());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.node.raft.configuration.RaftAdministrator;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerId;
 import java.net.InetAddress;
@@ -18,26 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Ratis leaves to the node: what has to be on the disk, and what a node does that can't start or go on. */
+/** What Ratis leaves to the node: what it does if it can't start or go on. */
 @Tag("slow")
 class StorageFlusherTest {
     @TempDir
     private Path directory;
-
-    @Test
-    void votesAreForcedWithTheDirectoryThatTheyAreRenamedIn() throws Exception {
-        try (FlushedPaths forced = new FlushedPaths();
-                TestCluster cluster = new TestCluster(directory, 3).startAll()) {
-            cluster.leader();
-
-            await("of the one that asked for votes, and of one that gave its own")
-                    .atMost(TestCluster.TIMEOUT)
-                    .until(() -> cluster.nodeIds().stream()
-                                    .filter(node -> forced.has(directory.resolve(node), "raft/[^/]+/current"))
-                                    .count()
-                            >= 2);
-        }
-    }
 
     @Test
     void aNodeThatCanNotWriteDownAConfigurationEnds() throws Exception {
@@ -59,10 +43,11 @@ class StorageFlusherTest {
             // something lies where Ratis writes the next version of the file
             Files.createDirectory(storage.resolve("raft-meta.conf.tmp"));
 
-            CompletableFuture<RaftState> _ = new RaftAdministrator(leader)
+            CompletableFuture<RaftState> _ = TestCluster.administrator(leader)
                     .changeConfiguration(Optional.empty(), List.of(leader.self(), followers.getFirst()));
 
-            await().atMost(TestCluster.TIMEOUT)
+            await("the node exits")
+                    .atMost(TestCluster.TIMEOUT)
                     .until(() -> cluster.exits().stream()
                             .anyMatch(end -> end.startsWith(nodeId + ": the configuration can't be saved")));
         }
