@@ -86,7 +86,7 @@ class HalfDeadNodesIT {
 
         await().atMost(Nodes.TIMEOUT).until(() -> System.nanoTime() - beginNanos > PAST_A_LEASE.toNanos());
         for (AgentProcess agent : agents) {
-            assertThat(agent.output()).doesNotContain("fenced", "removed");
+            assertThat(agent.linesWith("fenced", "removed")).isEmpty();
             agent.terminate();
         }
     }
@@ -172,7 +172,7 @@ class HalfDeadNodesIT {
                         List.of(rig.node(1), rig.node(2), rig.node(3), rig.node(4)), ChaosCluster.REPAIR_TIMEOUT))
                 .isEmpty();
         for (AgentProcess agent : agents) {
-            assertThat(agent.output()).doesNotContain("fenced", "removed");
+            assertThat(agent.linesWith("fenced", "removed")).isEmpty();
             agent.terminate();
         }
     }

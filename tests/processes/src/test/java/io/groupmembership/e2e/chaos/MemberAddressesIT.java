@@ -170,9 +170,9 @@ class MemberAddressesIT {
         return group.view().path("members").path(0).path("address").asText();
     }
 
-    private static List<Integer> pausesOf(AgentProcess agent) throws IOException {
+    private static List<Integer> pausesOf(AgentProcess agent) {
         return Pattern.compile("Joining again in (\\d+) s")
-                .matcher(agent.output())
+                .matcher(String.join("\n", agent.linesWith("Joining again")))
                 .results()
                 .map(found -> Integer.valueOf(found.group(1)))
                 .toList();
@@ -194,12 +194,12 @@ class MemberAddressesIT {
     void anAgentThatTheNodesCannotReachSaysSoAndStaysOutLongerEachTime() throws Exception {
         Group group = group("unreached");
         AgentProcess hidden = join(CONTAINER, group, "hidden");
-        await().atMost(TIMEOUT).until(() -> hidden.output().contains("admitted"));
+        hidden.awaitOutput("admitted");
         join(WEB, group, "working").incarnation();
 
         List<Integer> pauses = await().atMost(TIMEOUT).until(() -> pausesOf(hidden), all -> all.size() >= 3);
 
-        assertThat(hidden.output()).contains("no heartbeat got through at 172.17.0.2:", "--heartbeat-address");
+        hidden.awaitOutput("no heartbeat got through at 172.17.0.2:", "--heartbeat-address");
         assertThat(pauses.get(2)).isGreaterThan(pauses.get(1)).isGreaterThan(2 * pauses.get(0));
         assertThat(group.view().path("leader").asText()).isEqualTo("working");
     }
@@ -212,7 +212,7 @@ class MemberAddressesIT {
 
         await().atMost(TIMEOUT).until(() -> !pausesOf(agent).isEmpty());
 
-        assertThat(agent.output()).contains("the application did not answer the nodes at " + address);
+        agent.awaitOutput("the application did not answer the nodes at " + address);
     }
 
     @Test
@@ -263,10 +263,12 @@ class MemberAddressesIT {
         AgentProcess local = joinAtOwnNode(group, "b", "--heartbeat", "tcp", "--heartbeat-address", "localhost:9123");
 
         assertThat(local.exitStatus()).isEqualTo(1);
-        assertThat(local.output())
+        assertThat(local.outputAfterExit())
                 .contains("--heartbeat-address: localhost is loopback, which the node at " + network.address(2));
         assertThat(remote.exitStatus()).isEqualTo(1);
-        assertThat(remote.output()).contains("--address: 127.0.0.1 is loopback").doesNotContain("admitted");
+        assertThat(remote.outputAfterExit())
+                .contains("--address: 127.0.0.1 is loopback")
+                .doesNotContain("admitted");
     }
 
     @Test

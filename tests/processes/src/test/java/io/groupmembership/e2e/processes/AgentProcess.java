@@ -168,10 +168,6 @@ public final class AgentProcess implements StartedResources.Part {
         return last;
     }
 
-    public String output() throws IOException {
-        return Files.readString(output.file());
-    }
-
     public void awaitOutput(String... texts) {
         output.await(texts);
     }
