@@ -280,6 +280,24 @@ class FirstStepsIT {
         namespace.apply(Manifests.cluster("demo", 3));
 
         namespace.awaitReady("demo", 3);
+        // The stored view lists these pods even if their sidecars don't reach the new nodes, which have another CA.
+        namespace.apply(Manifests.deployment("newcomer", "payments", 1));
+        for (String pod : before) {
+            namespace.await(
+                    pod + " sees the new member",
+                    () -> namespace
+                            .kubectl(
+                                    "exec",
+                                    pod,
+                                    "-c",
+                                    "app",
+                                    "--",
+                                    "sh",
+                                    "-c",
+                                    "wget -qO- 127.0.0.1:7117/v1/view || true")
+                            .contains("newcomer"));
+        }
+        namespace.kubectl("delete", "deployment", "newcomer");
         namespace.await("the same pods are members", () -> memberIds("payments").equals(before));
         assertThat(namespace.pods("app", "shop"))
                 .allSatisfy(pod -> assertThat(pod.getStatus().getContainerStatuses())
