@@ -79,6 +79,11 @@ final class ClusterNodes implements Nodes {
         return outside.base().getAuthority();
     }
 
+    /** Returns the line of a cluster's spec that lets its nodes send heartbeats to {@link #address}. */
+    static String probeNetworksSpec(Namespace namespace) {
+        return "env: [{name: GM_PROBE_NETWORKS, value: " + OutsidePorts.findMachine(namespace) + "/32}]";
+    }
+
     @Override
     public List<NodeApi> apis() {
         return List.of(outside);

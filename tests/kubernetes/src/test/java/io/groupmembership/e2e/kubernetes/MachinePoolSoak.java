@@ -44,7 +44,8 @@ class MachinePoolSoak {
         machines = Machine.startBesides(server, "agent-1", "agent-2");
         kubernetes = Kubernetes.install(server, 2, machines.toArray(Machine[]::new));
         namespace = new Namespace(kubernetes, "pool");
-        namespace.apply(Manifests.cluster("demo", 3, "heartbeat: {intervalMillis: 5000, misses: 3}"));
+        namespace.apply(Manifests.cluster(
+                "demo", 3, "heartbeat: {intervalMillis: 5000, misses: 3}", ClusterNodes.probeNetworksSpec(namespace)));
         namespace.awaitReady("demo", 3);
         assertThat(namespace.pods("groupmembership.io/cluster", "demo"))
                 .extracting(pod -> pod.getSpec().getNodeName())

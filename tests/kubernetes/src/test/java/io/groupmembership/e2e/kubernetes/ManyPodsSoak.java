@@ -77,7 +77,8 @@ class ManyPodsSoak {
     void aClusterAndAPodToCopy() throws Exception {
         operators.scale(1);
         // nobody is to be missed while the test runs
-        namespace.apply(Manifests.cluster("demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}"));
+        namespace.apply(Manifests.cluster(
+                "demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}", ClusterNodes.probeNetworksSpec(namespace)));
         namespace.awaitReady("demo", 1);
         nodes = namespace.nodes("demo");
         node = nodes.apis().getFirst();

@@ -39,15 +39,19 @@ record OutsidePorts(String machine, List<ServicePort> ports) {
                         .endSpec()
                         .build())
                 .create();
+        return new OutsidePorts(findMachine(namespace), service.getSpec().getPorts());
+    }
+
+    /** Returns the address of the oldest machine. */
+    static String findMachine(Namespace namespace) {
         Node oldest = namespace.client().nodes().list().getItems().stream()
                 .min(Comparator.comparing(node -> node.getMetadata().getCreationTimestamp()))
                 .orElseThrow();
-        String machine = oldest.getStatus().getAddresses().stream()
+        return oldest.getStatus().getAddresses().stream()
                 .filter(address -> address.getType().equals("InternalIP"))
                 .findFirst()
                 .orElseThrow()
                 .getAddress();
-        return new OutsidePorts(machine, service.getSpec().getPorts());
     }
 
     private static ServicePort portTo(String name) {

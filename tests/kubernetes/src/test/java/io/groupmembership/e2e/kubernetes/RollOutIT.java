@@ -83,7 +83,8 @@ class RollOutIT {
     @BeforeAll
     void aGroupThatAServiceFollows() {
         // nobody is to be missed while the test runs
-        namespace.apply(Manifests.cluster("demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}"));
+        namespace.apply(Manifests.cluster(
+                "demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}", ClusterNodes.probeNetworksSpec(namespace)));
         // the writes of an operator that should only stand by would count too
         operators.scale(2);
         operator = StartedResources.add(new OperatorResourceUsage(namespace));

@@ -41,7 +41,11 @@ class ScalingIT {
     @BeforeAll
     void aClusterOfOne() {
         namespace.apply(Manifests.cluster(
-                "demo", 1, "heartbeat: {intervalMillis: 60000, misses: 5}", "storage: {whenScaled: Delete}"));
+                "demo",
+                1,
+                "heartbeat: {intervalMillis: 60000, misses: 5}",
+                ClusterNodes.probeNetworksSpec(namespace),
+                "storage: {whenScaled: Delete}"));
         namespace.awaitReady("demo", 1);
         nodes = namespace.nodes("demo");
     }
