@@ -145,7 +145,6 @@ class PeerResetTest {
 
     @Test
     void aPeerWhoseLogHasItsRemovalSaysSo() throws Exception {
-        awaitHealthyFollowers();
         changeTo(List.of(follower.self(), third.self())).join();
         Awaitility.await()
                 .until(() -> Thread.getAllStackTraces().keySet().stream().noneMatch(this::isLeaderThread));
@@ -167,14 +166,9 @@ class PeerResetTest {
     }
 
     private RaftNode removeWhileDownAndRestart() throws IOException {
-        awaitHealthyFollowers();
         stop("demo-2");
         changeTo(remaining).join();
         return start("demo-2");
-    }
-
-    private void awaitHealthyFollowers() {
-        Awaitility.await().until(() -> leader.status().state().silentPeers().isEmpty());
     }
 
     private CompletableFuture<RaftState> admit(RaftState.Peer peer) {
@@ -182,7 +176,7 @@ class PeerResetTest {
     }
 
     private CompletableFuture<RaftState> changeTo(List<RaftState.Peer> peers) {
-        return new RaftAdministrator(leader).changeConfiguration(Optional.empty(), peers);
+        return TestCluster.administrator(leader).changeConfiguration(Optional.empty(), peers);
     }
 
     private void stop(String nodeId) {
@@ -202,7 +196,7 @@ class PeerResetTest {
         NodeIdentity identity = NodeIdentity.ofVolume(data, volume, "127.0.0.1", "127.0.0.1", basePort);
         RaftNode node = new RaftNode(
                 identity,
-                TestCluster.settings(identity, OptionalInt.empty()),
+                TestCluster.settingsForAStableLeader(identity),
                 Optional.empty(),
                 (_, line) -> exits.add(line));
         node.start();

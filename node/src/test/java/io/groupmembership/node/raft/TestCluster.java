@@ -222,6 +222,15 @@ public final class TestCluster implements AutoCloseable {
         return settings(identity, OptionalInt.empty());
     }
 
+    static NodeSettings settingsForAStableLeader(NodeIdentity identity) {
+        return new Settings(
+                identity.nodeId(),
+                identity.dataDirectory().resolveSibling(""),
+                LONG_ELECTION_TIMEOUT,
+                LONG_REQUEST_TIMEOUT,
+                OptionalInt.empty());
+    }
+
     static NodeSettings settings(NodeIdentity identity, OptionalInt maxFormatLevel) {
         Path directory = identity.dataDirectory().toAbsolutePath().getParent();
         if (directory == null) {

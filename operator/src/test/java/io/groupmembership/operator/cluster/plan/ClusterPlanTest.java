@@ -604,6 +604,12 @@ class ClusterPlanTest {
         }
 
         @Test
+        void anEvenConfigurationTakesTheFirstNodeThatIsReady() {
+            ObservationBuilder four = five(7).replicas(7).configuration("0a", "0a", "1b", "2c", "3d").running("0a", "1b", "2c", "3d");
+            isChangeTo(four.admissible("4e").next(), "0a", "1b", "2c", "3d", "4e");
+        }
+
+        @Test
         void bothNewNodesAreAwaited() {
             waits(three(5).replicas(5).admissible("3d").silent(4).next(), "NodesStarting", "demo-4");
         }
@@ -751,6 +757,24 @@ class ClusterPlanTest {
 
             assertThat(observed.outdated(0, 1, 2).next())
                     .isEqualTo(new RestartPod("demo-0", "its template is outdated"));
+        }
+
+        @Test
+        void suchALeaderStaysIfItsOnlyFollowerIsNeededOrItsSuccessorIsSilentOrSurplus() {
+            ObservationBuilder two = three(3).legacyRelease(true).configuration("0a", "0a", "1b").running("0a", "1b").admissible("2c");
+            isChangeTo(two.outdated(0, 1).next(), "0a", "1b", "2c");
+
+            ObservationBuilder silent = three(3).legacyRelease(true).silentPeers("0a").running("1b", "2c");
+            waits(silent.outdated(1, 2).next(), "NodesStarting", "demo-0");
+
+            ObservationBuilder surplus = three(1).configuration("0a", "0a", "1b", "2c").running("1b", "2c").legacyRelease(true).running("0a");
+            isChangeTo(surplus.outdated(0).next(), "0a", "1b");
+        }
+
+        @Test
+        void aPodThatIsEndingAndASpecThatIsNotAppliedAreAwaited() {
+            waits(three(3).outdated(0).terminating(0).next(), "NodesStarting", "demo-0");
+            waits(three(3).withChangedSpec().next(), "Applying");
         }
 
         @Test
