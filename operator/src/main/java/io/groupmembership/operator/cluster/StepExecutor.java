@@ -169,7 +169,10 @@ final class StepExecutor {
             case ClusterStep.DrawHeartbeatSecret _ ->
                 kubernetes.resource(manifests.heartbeatSecret(random)).create();
             case ClusterStep.RaiseReplicas raise -> apply(statefulSet(manifests, snapshot, raise.replicas()));
-            case ClusterStep.LowerReplicas lower -> apply(statefulSet(manifests, snapshot, lower.replicas()));
+            case ClusterStep.LowerReplicas lower -> {
+                confirmConfiguration(nodes, snapshot);
+                apply(statefulSet(manifests, snapshot, lower.replicas()));
+            }
             case ClusterStep.DropClaim pvc -> snapshot.pvc(pvc.ordinal()).ifPresent(this::delete);
             case ClusterStep.DropStatefulSet _ -> snapshot.statefulSet().ifPresent(this::delete);
             case ClusterStep.RecordIdentity identity ->
@@ -215,6 +218,17 @@ final class StepExecutor {
                 evict(Objects.requireNonNull(snapshot.pods().get(restart.nodeId())));
             case ClusterStep.Wait _, ClusterStep.Refuse _, ClusterStep.Done _ -> {}
         }
+    }
+
+    /**
+     * Requests the observed configuration, which changes nothing. The leader refuses if it is still adding a peer for an
+     * earlier operator, which its state does not show. That peer must keep its pod.
+     */
+    private static void confirmConfiguration(NodeAdminClient nodes, ClusterObserver.Snapshot snapshot)
+            throws IOException, InterruptedException {
+        List<RaftState.Peer> peers = snapshot.observation().configuration();
+        List<String> peerIds = peers.stream().map(RaftState.Peer::peerId).sorted().toList();
+        nodes.configure(leaderAddress(snapshot), new ConfigurationRequest(new ArrayList<>(peerIds), new ArrayList<>(peers)));
     }
 
     private static ResetRequest resetRequest(ClusterStep.Reset reset, ClusterObservation observed) {

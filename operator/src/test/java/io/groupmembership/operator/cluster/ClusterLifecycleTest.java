@@ -104,6 +104,21 @@ class ClusterLifecycleTest {
         assertThat(controller.pvcUids()).containsExactly(first);
     }
 
+    @Test
+    void aPeerThatIsStillBeingAddedKeepsItsPodIfTheScaleUpIsReversed() throws Exception {
+        form(1);
+        nodes.setChanging(true);
+        changeSpec("'replicas': 3");
+        awaitReason("NodeRefused");
+
+        changeSpec("'replicas': 1");
+        takeTurns(2);
+        assertThat(controller.pods()).hasSize(3);
+
+        nodes.setChanging(false);
+        scale(1);
+    }
+
     enum Obstacle {
         USERS_PVC("your claim data-demo-3 already has a Raft log"),
         FOREIGN_VOLUME("the volume of demo-3 belongs to cluster other"),

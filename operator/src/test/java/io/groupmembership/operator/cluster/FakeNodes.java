@@ -59,6 +59,7 @@ final class FakeNodes implements AutoCloseable {
     private String clusterId = "";
     private long epoch;
     private int leader;
+    private boolean changing;
 
     FakeNodes(ClusterNames names) throws IOException {
         this.names = names;
@@ -89,6 +90,11 @@ final class FakeNodes implements AutoCloseable {
 
     synchronized void elect(int ordinal) {
         leader = ordinal;
+    }
+
+    /** Sets whether the leader is copying its data to a new peer, and so refuses other changes. */
+    synchronized void setChanging(boolean value) {
+        changing = value;
     }
 
     synchronized List<String> peerIds() {
@@ -130,6 +136,8 @@ final class FakeNodes implements AutoCloseable {
                 answer(exchange, 200, state(ordinal, volume));
             } else if (path.equals("/v1/raft/reset") && volume.resetStatus != 204) {
                 answer(exchange, volume.resetStatus, Map.of("detail", "the volume needs 9 MiB more"));
+            } else if (path.equals("/v1/raft/configuration") && changing) {
+                answer(exchange, 409, Map.of("detail", "another change is in progress"));
             } else {
                 execute(ordinal, volume, path, body);
                 running.values().stream()
@@ -208,7 +216,7 @@ final class FakeNodes implements AutoCloseable {
         configuration = Objects.requireNonNull(request.peers()).stream()
                 .map(Objects::requireNonNull)
                 .toList();
-        require(Math.abs(before.size() - configuration.size()) == 1, "a change adds or removes one peer");
+        require(Math.abs(before.size() - configuration.size()) <= 1, "a change adds or removes one peer at most");
         require(isReady(leader), "a change keeps the leader and its majority");
         for (String peerId : peerIds()) {
             require(before.contains(peerId) || everAdmitted.add(peerId), "a removed peer is never admitted again");

@@ -173,10 +173,22 @@ final class PatchedAppender extends GrpcLogAppender {
                         System.nanoTime())) {
                     peers().reconnect(getFollowerId());
                 }
+                checkStagingTimeout();
                 Thread.sleep(CONNECTION_CHECK_INTERVAL);
             }
         } catch (InterruptedException _) {
             // the appender has ended
+        }
+    }
+
+    /**
+     * Makes the leader check whether a new peer has been silent for too long. Ratis does that only if the peer answers
+     * or the leader is idle. So a new peer that has died would block all changes of the configuration.
+     */
+    private void checkStagingTimeout() {
+        if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+            // for such a follower, this only schedules the check
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
     }
 

@@ -430,33 +430,48 @@ public final class ClusterPlan {
                 .filter(node -> node.isRunning() && !node.terminating() && !observed.isForeign(node));
     }
 
-    /**
-     * Adds the first new peer to the configuration. If that has three or five peers, two must be waiting, so that it
-     * does not stay at an even size, which tolerates no more failures than one peer fewer.
-     */
+    /** Adds the first new peer to the configuration. */
     private Optional<ClusterStep> addPeer() {
-        List<RaftState.Peer> peers = new ArrayList<>(observed.configuration());
-        long awaited = Math.min(missingOrdinals().count(), peers.size() < 3 || peers.size() % 2 == 0 ? 1 : 2);
-        List<NodeObservation> waiting =
-                missingNodes().filter(node -> !node.wasAdmitted()).toList();
-        if (waiting.isEmpty() || waiting.size() < awaited) {
+        List<NodeObservation> waiting = missingNodes().filter(node -> !node.wasAdmitted()).toList();
+        if (waiting.isEmpty() || (waiting.size() == 1 && needsSecondPeer(waiting.getFirst()))) {
             return Optional.empty();
         }
+        List<RaftState.Peer> peers = new ArrayList<>(observed.configuration());
         peers.add(observed.names().peer(waiting.getFirst().peerId()));
         return Optional.of(configure("admit " + waiting.getFirst().nodeId(), peers));
     }
 
     /**
-     * Resets a node that is back with the volume of a removed peer, if the PVC is ours. An outdated pod is restarted
-     * first, because its image may be too old for that. The node may refuse, so this comes after the rules of a repair.
+     * Whether a new peer waits until a second one can follow it, so that the cluster does not stay at an even size,
+     * which tolerates no more failures than one peer fewer. A single peer holds the only copy of the data, so it waits
+     * only for a volume that may be refused. A peer that fills a gap is a repair, and does not wait.
+     */
+    private boolean needsSecondPeer(NodeObservation next) {
+        int peers = observed.configuration().size();
+        if (peers % 2 == 0 || next.ordinal() < observed.votingOrdinals().last()) {
+            return false;
+        }
+        return peers > 1
+                || missingNodes().anyMatch(NodeObservation::wasAdmitted)
+                || refuseForeignVolume().isPresent();
+    }
+
+    /**
+     * Resets a node that is back with the volume of a removed peer, if the PVC is ours. The node may refuse, so this
+     * comes after the rules of a repair. It first gets the image and the volume size of the spec, which it may need.
      */
     private Optional<ClusterStep> resetRemovedPeer() {
         return missingNodes()
                 .filter(node -> node.wasAdmitted() && hasOwnVolume(node.ordinal()))
                 .findFirst()
-                .map(node -> node.outdated()
-                        ? new RestartPod(node.nodeId(), "its template is outdated")
-                        : new Reset(node.nodeId(), node.peerId()));
+                .map(node -> {
+                    if (node.outdated()) {
+                        return new RestartPod(node.nodeId(), "its template is outdated");
+                    }
+                    return observed.volumes(VolumeState.TOO_SMALL).contains(node.ordinal())
+                            ? new GrowVolume(node.ordinal())
+                            : new Reset(node.nodeId(), node.peerId());
+                });
     }
 
     /** If the configuration still lacks nodes, reports a volume that is in the way, or else waits for them. */

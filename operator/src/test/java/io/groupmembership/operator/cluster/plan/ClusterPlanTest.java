@@ -573,6 +573,7 @@ class ClusterPlanTest {
                             .outsider("3d", "follower", "0a")
                             .next())
                     .isEqualTo(reset);
+            assertThat(observed.small(3).next()).isEqualTo(new GrowVolume(3));
             assertThat(observed.outdated(3).next()).isEqualTo(new RestartPod("demo-3", "its template is outdated"));
             waits(observed.terminating(3).next(), "NodesStarting", "demo-3");
         }
@@ -607,6 +608,16 @@ class ClusterPlanTest {
         void anEvenConfigurationTakesTheFirstNodeThatIsReady() {
             ObservationBuilder four = five(7).replicas(7).configuration("0a", "0a", "1b", "2c", "3d").running("0a", "1b", "2c", "3d");
             isChangeTo(four.admissible("4e").next(), "0a", "1b", "2c", "3d", "4e");
+        }
+
+        @Test
+        void aRefusedNodeNeitherBlocksARepairNorLeavesTwoPeers() {
+            ObservationBuilder gap = five(5).configuration("0a", "0a", "2c", "3d").running("0a", "2c", "3d");
+            isChangeTo(gap.admissible("1x").foreign("4f").next(), "0a", "1x", "2c", "3d");
+
+            ObservationBuilder one = three(3).configuration("0a", "0a").running("0a").admissible("2x");
+            refuses(one.foreign("1f").next(), "StaleVolume", "demo-1");
+            refuses(one.userCreatedPvcs(1).outsider("1b", "removed", "0a").next(), "StaleVolume", "demo-1");
         }
 
         @Test

@@ -240,10 +240,10 @@ class ConfigurationDemonstrationsIT {
         // when it hears the leader too
         rig.network.heal();
 
-        // then it is told to go, and ends
-        await("its end").atMost(Nodes.TIMEOUT).until(() -> !removed.isRunning());
-        assertThat(removed.lastWords()).containsAnyOf("the Raft division closed", "the Raft server shut down");
+        // then it learns of its removal, and waits for a reset
+        await("its warning").atMost(Nodes.TIMEOUT).until(() -> removed.lastWords().contains("was removed from its cluster"));
         stream.awaitMore(50);
+        assertThat(removed.api().get(key).status()).isEqualTo(503);
         assertUndisturbed(before);
         stream.stop();
         System.out.println("a removed node came back: " + stream);
