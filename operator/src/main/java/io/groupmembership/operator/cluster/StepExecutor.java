@@ -227,8 +227,10 @@ final class StepExecutor {
     private static void confirmConfiguration(NodeAdminClient nodes, ClusterObserver.Snapshot snapshot)
             throws IOException, InterruptedException {
         List<RaftState.Peer> peers = snapshot.observation().configuration();
-        List<String> peerIds = peers.stream().map(RaftState.Peer::peerId).sorted().toList();
-        nodes.configure(leaderAddress(snapshot), new ConfigurationRequest(new ArrayList<>(peerIds), new ArrayList<>(peers)));
+        List<String> peerIds =
+                peers.stream().map(RaftState.Peer::peerId).sorted().toList();
+        nodes.configure(
+                leaderAddress(snapshot), new ConfigurationRequest(new ArrayList<>(peerIds), new ArrayList<>(peers)));
     }
 
     private static ResetRequest resetRequest(ClusterStep.Reset reset, ClusterObservation observed) {

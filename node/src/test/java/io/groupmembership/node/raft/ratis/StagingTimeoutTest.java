@@ -1,28 +1,29 @@
 package io.groupmembership.node.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.UUID;
+
+import io.groupmembership.membership.Command;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.TestCluster;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import io.groupmembership.node.raft.RaftNode;
+import io.groupmembership.testing.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.protocol.RaftPeer;
-import io.groupmembership.node.raft.RaftNode;
-import org.apache.ratis.protocol.RaftClientReply;
-import java.nio.file.Path;
-import java.util.Optional;
-import io.groupmembership.membership.NodeRecord;
-import java.util.List;
-import io.groupmembership.testing.FreePorts;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import io.groupmembership.membership.CommandRequest;
-import io.groupmembership.membership.Command;
-import org.apache.ratis.protocol.ClientId;
 import org.awaitility.Awaitility;
-import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A change whose new peer has died must end, or it blocks all later ones. The timeout is a minute. */
 @Tag("long")
@@ -40,13 +41,21 @@ class StagingTimeoutTest {
 
             CompletableFuture<RaftClientReply> change = division.getRaftServer()
                     .setConfigurationAsync(new SetConfigurationRequest(
-                            ClientId.randomId(), division.getId(), division.getGroup().getGroupId(), 1, peers));
+                            ClientId.randomId(),
+                            division.getId(),
+                            division.getGroup().getGroupId(),
+                            1,
+                            peers));
 
-            Command write = new Command.NodeUp("busy", "http://h:1", "h:1", NodeRecord.hashKey("busy", "http://h:1", "demo"));
-            Awaitility.await().atMost(Duration.ofSeconds(90)).until(() -> {
-                leader.submit(new CommandRequest(Optional.empty(), write)).join();
-                return change.isDone();
-            });
+            Command write =
+                    new Command.NodeUp("busy", "http://h:1", "h:1", NodeRecord.hashKey("busy", "http://h:1", "demo"));
+            Awaitility.await("the end of the change")
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> {
+                        leader.submit(new CommandRequest(Optional.empty(), write))
+                                .join();
+                        return change.isDone();
+                    });
             assertThat(change.join().getException()).hasMessageContaining("NOPROGRESS");
         }
     }

@@ -432,7 +432,8 @@ public final class ClusterPlan {
 
     /** Adds the first new peer to the configuration. */
     private Optional<ClusterStep> addPeer() {
-        List<NodeObservation> waiting = missingNodes().filter(node -> !node.wasAdmitted()).toList();
+        List<NodeObservation> waiting =
+                missingNodes().filter(node -> !node.wasAdmitted()).toList();
         if (waiting.isEmpty() || (waiting.size() == 1 && needsSecondPeer(waiting.getFirst()))) {
             return Optional.empty();
         }

@@ -606,16 +606,20 @@ class ClusterPlanTest {
 
         @Test
         void anEvenConfigurationTakesTheFirstNodeThatIsReady() {
-            ObservationBuilder four = five(7).replicas(7).configuration("0a", "0a", "1b", "2c", "3d").running("0a", "1b", "2c", "3d");
+            ObservationBuilder four = five(7).replicas(7)
+                    .configuration("0a", "0a", "1b", "2c", "3d")
+                    .running("0a", "1b", "2c", "3d");
             isChangeTo(four.admissible("4e").next(), "0a", "1b", "2c", "3d", "4e");
         }
 
         @Test
         void aRefusedNodeNeitherBlocksARepairNorLeavesTwoPeers() {
-            ObservationBuilder gap = five(5).configuration("0a", "0a", "2c", "3d").running("0a", "2c", "3d");
+            ObservationBuilder gap =
+                    five(5).configuration("0a", "0a", "2c", "3d").running("0a", "2c", "3d");
             isChangeTo(gap.admissible("1x").foreign("4f").next(), "0a", "1x", "2c", "3d");
 
-            ObservationBuilder one = three(3).configuration("0a", "0a").running("0a").admissible("2x");
+            ObservationBuilder one =
+                    three(3).configuration("0a", "0a").running("0a").admissible("2x");
             refuses(one.foreign("1f").next(), "StaleVolume", "demo-1");
             refuses(one.userCreatedPvcs(1).outsider("1b", "removed", "0a").next(), "StaleVolume", "demo-1");
         }
@@ -772,13 +776,20 @@ class ClusterPlanTest {
 
         @Test
         void suchALeaderStaysIfItsOnlyFollowerIsNeededOrItsSuccessorIsSilentOrSurplus() {
-            ObservationBuilder two = three(3).legacyRelease(true).configuration("0a", "0a", "1b").running("0a", "1b").admissible("2c");
+            ObservationBuilder two = three(3).legacyRelease(true)
+                    .configuration("0a", "0a", "1b")
+                    .running("0a", "1b")
+                    .admissible("2c");
             isChangeTo(two.outdated(0, 1).next(), "0a", "1b", "2c");
 
-            ObservationBuilder silent = three(3).legacyRelease(true).silentPeers("0a").running("1b", "2c");
+            ObservationBuilder silent =
+                    three(3).legacyRelease(true).silentPeers("0a").running("1b", "2c");
             waits(silent.outdated(1, 2).next(), "NodesStarting", "demo-0");
 
-            ObservationBuilder surplus = three(1).configuration("0a", "0a", "1b", "2c").running("1b", "2c").legacyRelease(true).running("0a");
+            ObservationBuilder surplus = three(1).configuration("0a", "0a", "1b", "2c")
+                    .running("1b", "2c")
+                    .legacyRelease(true)
+                    .running("0a");
             isChangeTo(surplus.outdated(0).next(), "0a", "1b");
         }
 

@@ -241,7 +241,9 @@ class ConfigurationDemonstrationsIT {
         rig.network.heal();
 
         // then it learns of its removal, and waits for a reset
-        await("its warning").atMost(Nodes.TIMEOUT).until(() -> removed.lastWords().contains("was removed from its cluster"));
+        await("its warning")
+                .atMost(Nodes.TIMEOUT)
+                .until(() -> removed.lastWords().contains("was removed from its cluster"));
         stream.awaitMore(50);
         assertThat(removed.api().get(key).status()).isEqualTo(503);
         assertUndisturbed(before);
