@@ -37,7 +37,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <!-- the longest classes come first, so that both processes end at about the same time -->
+          <!-- the longest classes come first, so that all processes end at about the same time -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <gm.home>${project.basedir}/../..</gm.home>

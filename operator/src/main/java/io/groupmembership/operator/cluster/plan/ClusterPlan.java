@@ -221,11 +221,12 @@ public final class ClusterPlan {
 
     /**
      * Returns how many peers a node waits for. While a cluster is being formed, its nodes serve no clients until all of
-     * them have joined; later nodes serve at once.
+     * them have joined. Later nodes wait for three peers at most, because a refused node may keep it from growing.
      */
     private int minimumPeers() {
-        int peers = observed.configuration().size();
-        return peers < observed.desired().replicas() ? observed.desired().replicas() : 1;
+        int desired = observed.desired().replicas();
+        int awaited = observed.wasFormed() ? Math.min(desired, 3) : desired;
+        return observed.configuration().size() < awaited ? awaited : 1;
     }
 
     /** Refuses to continue if a volume is in a later recovery epoch than the identity Secrets know. */

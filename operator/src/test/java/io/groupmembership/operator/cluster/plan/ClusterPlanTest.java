@@ -614,6 +614,10 @@ class ClusterPlanTest {
 
         @Test
         void aRefusedNodeNeitherBlocksARepairNorLeavesTwoPeers() {
+            ObservationBuilder wiped = three(5).foreign("3f").unformed("2x");
+            assertThat(wiped.next()).isEqualTo(new Form("demo-2", ObservationBuilder.peerId("2x"), false, 1));
+            assertThat(wiped.forming().next()).isEqualTo(new Form("demo-2", ObservationBuilder.peerId("2x"), false, 5));
+
             ObservationBuilder gap =
                     five(5).configuration("0a", "0a", "2c", "3d").running("0a", "2c", "3d");
             isChangeTo(gap.admissible("1x").foreign("4f").next(), "0a", "1x", "2c", "3d");
