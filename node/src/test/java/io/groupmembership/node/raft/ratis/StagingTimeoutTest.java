@@ -1,6 +1,6 @@
 package io.groupmembership.node.raft.ratis;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
@@ -56,7 +56,7 @@ class StagingTimeoutTest {
                                 .join();
                         return change.isDone();
                     });
-            assertThat(change.join().getException()).hasMessageContaining("NOPROGRESS");
+            assertThatThrownBy(change::join).hasMessageContaining("NOPROGRESS");
         }
     }
 }
