@@ -283,6 +283,77 @@ class ClusterLifecycleTest {
         awaitReason("DataLost");
     }
 
+    @Test
+    void aFormedClusterKeepsItsObjectsEvenIfItsIdentityIsMissingAndItsNodesAreSilent() throws Exception {
+        form(1);
+        kubernetes
+                .secrets()
+                .inNamespace("shop")
+                .withName(NAMES.identitySecret(0))
+                .delete();
+        controller.disconnect(0);
+
+        changeSpec("'storage': {'size': '2Gi'}");
+        reconcile();
+
+        assertThat(kubernetes.apps().statefulSets().inNamespace("shop").list().getItems())
+                .hasSize(1);
+        assertThat(kubernetes.services().inNamespace("shop").list().getItems()).hasSize(2);
+        assertThat(kubernetes
+                        .policy()
+                        .v1()
+                        .podDisruptionBudget()
+                        .inNamespace("shop")
+                        .list()
+                        .getItems())
+                .hasSize(1);
+    }
+
+    @Test
+    void neitherAnotherNodeAtAPodsAddressNorAnotherOwnersPodCountsAsThatNode() throws Exception {
+        form(3);
+        controller
+                .pod(2)
+                .editStatus(pod -> pod.edit()
+                        .editStatus()
+                        .withPodIP(FakeNodes.address(1))
+                        .endStatus()
+                        .build());
+        reconcile();
+        assertThat(nodes.peerIds()).hasSize(3);
+
+        controller
+                .pod(2)
+                .edit(pod -> pod.edit()
+                        .editMetadata()
+                        .editFirstOwnerReference()
+                        .withName("other")
+                        .endOwnerReference()
+                        .endMetadata()
+                        .build());
+        reconcile();
+        assertThat(cluster().get().getStatus().nodes()).hasSize(2);
+    }
+
+    @Test
+    void aPvcThatIsBeingDeletedGetsNoNewPeer() throws Exception {
+        form(3);
+        scale(1);
+        controller
+                .pvc(1)
+                .edit(pvc -> pvc.edit()
+                        .editMetadata()
+                        .withFinalizers("kubernetes.io/pvc-protection")
+                        .endMetadata()
+                        .build());
+        controller.pvc(1).delete();
+
+        changeSpec("'replicas': 3");
+        awaitReason("StaleVolume");
+
+        assertThat(ready().getMessage()).contains("data-demo-1 was deleted");
+    }
+
     private void create() {
         kubernetes
                 .resource(GroupMembershipCluster.of("shop", "demo", GroupMembershipClusterSpec.EMPTY))
