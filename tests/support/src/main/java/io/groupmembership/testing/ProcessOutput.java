@@ -41,8 +41,8 @@ public record ProcessOutput(Process process, Path file, Duration timeout) {
     }
 
     /**
-     * Returns the lines so far that contain any of these texts. Use it to poll, to read a line that must be there
-     * by now, or to check that something was not printed.
+     * Returns the lines so far that contain any of these texts. Use it to poll, to read a line that was already
+     * printed, or to check that something was not printed.
      */
     public List<String> linesWith(String... texts) {
         return read().lines()
