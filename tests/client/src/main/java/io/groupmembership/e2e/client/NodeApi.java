@@ -31,6 +31,16 @@ public record NodeApi(URI base, HttpClient client) {
         this(base, PLAIN_CLIENT);
     }
 
+    /** Creates a client with the same TLS settings, and connections of its own. */
+    public HttpClient newClient(Duration connectTimeout) {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connectTimeout)
+                .sslContext(client.sslContext())
+                .sslParameters(client.sslParameters())
+                .build();
+    }
+
     /** What a node answered. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Answer(int status, HttpHeaders headers, byte[] body) {

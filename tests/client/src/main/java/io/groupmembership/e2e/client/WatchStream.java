@@ -45,11 +45,7 @@ public final class WatchStream implements StartedResources.Part {
         if (!lastEventId.isEmpty()) {
             request.header("Last-Event-ID", lastEventId);
         }
-        HttpClient client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(node.client().connectTimeout().orElseThrow())
-                .sslContext(node.client().sslContext())
-                .build();
+        HttpClient client = node.newClient(node.client().connectTimeout().orElseThrow());
         HttpResponse<InputStream> response = client.send(request.build(), BodyHandlers.ofInputStream());
         if (response.statusCode() != 200) {
             client.shutdownNow();

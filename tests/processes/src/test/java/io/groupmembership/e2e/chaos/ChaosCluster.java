@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +46,11 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     /** A node syncs its log several times a second. */
     private static final Duration POWER_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Duration PAST_THE_DNS_CACHE = Duration.ofSeconds(2);
+
     final Network network;
     final LinkFaults links;
+    private final Optional<NamedHosts> hosts;
     private final Path directory;
     private final AdjustableClocks clocks;
     private final Map<Integer, SmallDisk> disks = new LinkedHashMap<>();
@@ -56,28 +60,38 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     private final Thread supervisor = Thread.ofVirtual().name("rig").unstarted(this::restartWhatEnded);
     private volatile boolean ended;
 
-    private ChaosCluster(Network network, Path directory, AdjustableClocks clocks, Path delay) {
+    private ChaosCluster(
+            Network network, Optional<NamedHosts> hosts, Path directory, AdjustableClocks clocks, Path delay) {
         this.network = network;
+        this.hosts = hosts;
         this.links = new LinkFaults(network, delay);
         this.directory = directory;
         this.clocks = clocks;
     }
 
-    /** Makes one with small heaps, and waits until it serves. */
+    /** Makes one with small heaps, IP addresses and plain text, and waits until it serves. */
     static ChaosCluster start(Path directory) throws IOException, InterruptedException {
-        return start(directory, ChaosNode.small());
+        return start(directory, ChaosNode.small(), Network.make(PLACES), Optional.empty());
+    }
+
+    /** Makes one with host names and TLS, and waits until it serves. */
+    static ChaosCluster startWithNames(Path directory, NodeLaunch launch) throws IOException, InterruptedException {
+        Network network = Network.make(PLACES);
+        return start(directory, launch, network, Optional.of(NamedHosts.create(network, directory)));
     }
 
     /** The same with the JVM of a {@link DefaultPod}. Only a soak has the time for the second compiler. */
     static ChaosCluster startAsPods(Path directory) throws IOException, InterruptedException {
-        NodeLaunch launch = DefaultPod.launch();
-        return start(directory, Boolean.getBoolean("gm.soak") ? launch : launch.with(ChaosNode.QUICK_COMPILER));
+        NodeLaunch launch = DefaultPod.launch().with(ChaosNode.QUICK_SETTINGS);
+        return startWithNames(
+                directory, Boolean.getBoolean("gm.soak") ? launch : launch.with(ChaosNode.QUICK_COMPILER));
     }
 
-    private static ChaosCluster start(Path directory, NodeLaunch launch) throws IOException, InterruptedException {
+    private static ChaosCluster start(Path directory, NodeLaunch launch, Network network, Optional<NamedHosts> hosts)
+            throws IOException, InterruptedException {
         AdjustableClocks clocks = AdjustableClocks.make(directory);
         Path delay = CLibrary.program(directory, "delay");
-        ChaosCluster rig = StartedResources.add(new ChaosCluster(Network.make(PLACES), directory, clocks, delay));
+        ChaosCluster rig = StartedResources.add(new ChaosCluster(network, hosts, directory, clocks, delay));
         rig.build(launch);
         return rig;
     }
@@ -91,7 +105,7 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
             environment.merge("LD_PRELOAD", library.toString(), (one, other) -> one + " " + other);
             environment.put("DISK", faultOfDisk(place).toString());
             environment.put("VOLUME", volume.toString());
-            nodes.add(new ChaosNode(place, launch, network, directory, volume, environment));
+            nodes.add(new ChaosNode(place, launch, network, directory, volume, environment, hosts));
         }
         supervisor.start();
         for (int place = 1; place <= NODES; place++) {
@@ -104,6 +118,10 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     }
 
     // ---- who is who
+
+    NamedHosts hosts() {
+        return hosts.orElseThrow(() -> new IllegalStateException("this rig has no host names"));
+    }
 
     ChaosNode node(int place) {
         return nodes.get(place - 1);
@@ -143,6 +161,14 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
         return Optional.ofNullable(leader);
     }
 
+    /** Waits until the usual nodes agree on a leader, and returns them with the leader first. */
+    List<ChaosNode> awaitLeaderFirst() {
+        String leader = RaftStates.awaitAgreement(usual()).leader();
+        return usual().stream()
+                .sorted(Comparator.comparing(node -> !node.nodeId.equals(leader)))
+                .toList();
+    }
+
     private static Optional<JsonNode> state(ChaosNode node) throws InterruptedException {
         try {
             return Optional.of(node.raft());
@@ -179,6 +205,18 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     void kill(ChaosNode node) {
         wanted.remove(node.place);
         node.kill();
+    }
+
+    /** Unlike after a kill, nothing resets its connections or refuses new ones. */
+    void loseMachine(ChaosNode node) throws IOException, InterruptedException {
+        network.isolate(List.of(node.place));
+        kill(node);
+    }
+
+    /** Returns when the nodes' cached answers have expired. */
+    void breakDns(NameServers.State state) throws InterruptedException {
+        hosts().dns().set(state);
+        Thread.sleep(PAST_THE_DNS_CACHE);
     }
 
     /** As {@code gm up} and Kubernetes do. */
@@ -314,9 +352,11 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     /** Ends every fault but those of the configuration. */
     void heal() throws IOException, InterruptedException {
         network.heal();
-        links.end();
+        links.heal();
+        hosts.ifPresent(named -> named.dns().set(NameServers.State.WORKING));
         for (ChaosNode node : nodes) {
             node.resume();
+            node.unblockOutput();
             Files.deleteIfExists(faultOfDisk(node.place));
             disk(node).free();
             setClock(node, Duration.ZERO);

@@ -15,13 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An old cluster with agents, and what must hold for each run of faults on it: the histories are linearizable, all
+ * An old cluster with host names, TLS and agents, and what must hold for each run of faults on it: the histories are linearizable, all
  * nodes show the same views, and applications lead one after the other. Writes go on during a single fault that leaves
  * a majority, and work resumes within its documented bound.
  *
  * <p>The nodes have the memory of a default pod. That must suffice, and nothing of the old state may be lost.
  */
 final class ChaosFixture implements AutoCloseable {
+    /** The round trip between the sites of the nodes during each run. */
+    private static final Duration ROUND_TRIP = Duration.ofMillis(Integer.getInteger("gm.round-trip", 0));
+
     /** How much of the store may be filled. The clients need the rest. */
     private static final double MAX_FILLED = 0.98;
 
@@ -54,9 +57,16 @@ final class ChaosFixture implements AutoCloseable {
         System.out.println(ChaosRun.Report.HEAD);
     }
 
+    /** Returns the faults that -Dgm.faults names, or all. No node is moved away if all are far apart already. */
+    static List<Fault> chosenFaults() {
+        return Selection.of("gm.faults", Fault.class).stream()
+                .filter(fault -> fault != Fault.FAR_NODE || ROUND_TRIP.isZero())
+                .toList();
+    }
+
     void assertNoViolation(List<Fault> faults, long seed, Duration time) throws Exception {
         int transfers = strain.transfers();
-        ChaosRun.Report report = new ChaosRun(rig, groups, faults, seed).run(directory, judge, time);
+        ChaosRun.Report report = run(new ChaosRun(rig, groups, faults, seed), time);
         System.out.println(report);
         gaps.addAll(report.gaps());
         System.out.println(strain.lastWords());
@@ -71,7 +81,19 @@ final class ChaosFixture implements AutoCloseable {
     }
 
     ChaosRun.Report runWithoutBarriers(List<Fault> faults, long seed, Duration time) throws Exception {
-        return ChaosRun.withoutBarriers(rig, groups, faults, seed).run(directory, judge, time);
+        return run(ChaosRun.withoutBarriers(rig, groups, faults, seed), time);
+    }
+
+    private ChaosRun.Report run(ChaosRun run, Duration time) throws IOException, InterruptedException {
+        if (ROUND_TRIP.isZero()) {
+            return run.run(directory, judge, time);
+        }
+        rig.links.separateSites(ROUND_TRIP);
+        try {
+            return run.run(directory, judge, time);
+        } finally {
+            rig.links.joinSites();
+        }
     }
 
     @Override

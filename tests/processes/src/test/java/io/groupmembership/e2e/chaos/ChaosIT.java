@@ -4,7 +4,6 @@ import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,8 +14,11 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Needs({"root", "ip", "iptables", "cc", "go"})
 class ChaosIT {
-    /** The first three rounds of this seed wipe, pause and kill nodes, fill a disk, and cut off the leader. */
-    private static final long SEED = Long.getLong("gm.seed", 45);
+    /**
+     * The first two rounds of this seed wipe, pause and kill nodes, fill a disk, and cut off the leader. In the third,
+     * DNS hangs and the leader's machine is lost.
+     */
+    private static final long SEED = Long.getLong("gm.seed", 3_455_735);
 
     private static final double SHARE_OF_A_FULL_STATE = 0.2;
 
@@ -26,7 +28,7 @@ class ChaosIT {
     @Test
     void theGuaranteesHoldWhileNodesAndMembersFail() throws Exception {
         try (ChaosFixture chaos = new ChaosFixture(directory, SHARE_OF_A_FULL_STATE)) {
-            chaos.assertNoViolation(List.of(Fault.values()), SEED, Duration.ofMinutes(1));
+            chaos.assertNoViolation(ChaosFixture.chosenFaults(), SEED, Duration.ofMinutes(1));
         }
     }
 }

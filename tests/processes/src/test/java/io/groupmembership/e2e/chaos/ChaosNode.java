@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChaosNode {
     static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
-
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
-    private static final List<String> SETTINGS = List.of(
+    static final List<String> QUICK_SETTINGS = List.of(
             // some cores run all nodes and their clients: an election must not come from that
             "-Dgm.election-timeout=400ms",
             "-Dgm.node-timeout=1s",
             "-Dgm.tick=250ms",
             "-Dgm.request-timeout=3s",
             "-Dgm.snapshot-entries=2000");
+
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
 
     final int place;
     final String nodeId;
@@ -43,12 +43,15 @@ final class ChaosNode {
     private final Path directory;
     private final Path volume;
     private final Map<String, String> environment;
+    private final Optional<NamedHosts> hosts;
+    private Optional<LogPipe> output = Optional.empty();
     private @Nullable Process process;
     private boolean paused;
 
     /**
      * @param directory for its log
      * @param volume where its data is, below
+     * @param hosts empty for IP addresses, plain text, and a log without a pipe
      */
     ChaosNode(
             int place,
@@ -56,7 +59,8 @@ final class ChaosNode {
             Network network,
             Path directory,
             Path volume,
-            Map<String, String> environment) {
+            Map<String, String> environment,
+            Optional<NamedHosts> hosts) {
         this.place = place;
         this.nodeId = "node-" + place;
         this.launch = launch;
@@ -64,10 +68,15 @@ final class ChaosNode {
         this.directory = directory;
         this.volume = volume;
         this.environment = environment;
+        this.hosts = hosts;
     }
 
     /** For a node with little state. */
     static NodeLaunch small() {
+        return smallWithDefaultSettings().with(QUICK_SETTINGS);
+    }
+
+    static NodeLaunch smallWithDefaultSettings() {
         return NodeLaunch.ofHome(BuildHome.PATH).with("-Xms32m", "-Xmx192m", "-XX:-UsePerfData", QUICK_COMPILER);
     }
 
@@ -76,16 +85,26 @@ final class ChaosNode {
     }
 
     NodeApi api() {
-        return new NodeApi(URI.create("http://" + network.address(place) + ":" + ports().http()));
+        return apiAt(ports().http());
     }
 
     NodeApi admin() {
-        return new NodeApi(URI.create("http://" + network.address(place) + ":" + ports().admin()));
+        return apiAt(ports().admin());
+    }
+
+    private NodeApi apiAt(int port) {
+        String address = network.address(place) + ":" + port;
+        return hosts.map(named -> new NodeApi(URI.create("https://" + address), named.client()))
+                .orElseGet(() -> new NodeApi(URI.create("http://" + address)));
+    }
+
+    private String host() {
+        return hosts.isPresent() ? NameServers.name(place) : network.address(place);
     }
 
     /** This node's part of a Raft configuration. */
     Map<String, String> peer(String peerId) {
-        String host = network.address(place) + ":";
+        String host = host() + ":";
         return Map.of(
                 "peerId", peerId,
                 "address", host + ports().peer(),
@@ -105,25 +124,33 @@ final class ChaosNode {
             return;
         }
         List<String> command = new ArrayList<>();
+        hosts.ifPresent(named -> command.addAll(named.dns().commandPrefix()));
         command.add(launch.java().toString());
         launch.jvmArguments().ifPresent(file -> command.add("@" + file));
         launch.aotCache().ifPresent(file -> command.add("-XX:AOTCache=" + file));
         command.addAll(NodeLaunch.SILENT_CACHE);
         command.addAll(launch.extraJvmArguments());
-        command.addAll(SETTINGS);
         command.add("-Dgm.node-id=" + nodeId);
-        command.add("-Dgm.host=" + network.address(place));
-        command.add("-Dgm.insecure=true");
+        command.add("-Dgm.host=" + host());
+        command.add(
+                hosts.map(named -> "-Dgm.tls-dir=" + named.tlsDirectory(place)).orElse("-Dgm.insecure=true"));
         command.add("-Dgm.data-dir=" + data());
         command.add("-jar");
         command.add(launch.nodeJar().toString());
         ProcessBuilder builder = new ProcessBuilder(network.at(place, command))
                 .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+                .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("GM_"));
         builder.environment().putAll(environment);
-        process = builder.start();
+        if (hosts.isPresent()) {
+            output.ifPresent(LogPipe::discardIfBlocked);
+            LogPipe pipe = new LogPipe(builder, log());
+            output = Optional.of(pipe);
+            process = pipe.writer;
+        } else {
+            process = builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                    .start();
+        }
         paused = false;
     }
 
@@ -154,6 +181,7 @@ final class ChaosNode {
             return;
         }
         running.destroyForcibly();
+        output.ifPresent(LogPipe::discardIfBlocked);
         try {
             if (!running.waitFor(KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IllegalStateException(nodeId + " does not end, even when killed");
@@ -176,6 +204,16 @@ final class ChaosNode {
             Signal.CONT.to(process.pid());
         }
         paused = false;
+    }
+
+    synchronized void blockOutput() throws IOException, InterruptedException {
+        output.orElseThrow().block();
+    }
+
+    synchronized void unblockOutput() throws IOException, InterruptedException {
+        if (output.isPresent()) {
+            output.get().unblock();
+        }
     }
 
     /** Its volume is lost; the process must have ended. */

@@ -112,7 +112,7 @@ final class ChaosRun {
         History history = new History(file);
         List<LeadCheck> leads = new ArrayList<>();
         for (Candidates group : groups) {
-            leads.add(LeadCheck.begin(group, policy(), seed + leads.size()));
+            leads.add(LeadCheck.begin(group, rig.hosts().dns(), policy(), seed + leads.size()));
         }
         List<GapRecorder> gaps = leads.stream().map(LeadCheck::gaps).toList();
         Nemesis nemesis = new Nemesis(rig, faults, gaps, seed);

@@ -3,6 +3,7 @@ package io.groupmembership.e2e.chaos;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -231,6 +232,54 @@ enum Fault {
             rig.kill(node);
             return node.nodeId + (Backlog.outrun(rig) ? "" : ", but writes have stopped");
         }
+    },
+
+    /** Both name servers refuse all queries, and then the leader is lost. */
+    REFUSING_DNS {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            rig.breakDns(NameServers.State.REFUSING);
+            return lose(rig, rig.awaitLeaderFirst().getFirst(), random);
+        }
+    },
+
+    /** Neither name server answers, and then the leader is lost. */
+    HANGING_DNS {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            rig.breakDns(NameServers.State.HANGING);
+            return lose(rig, rig.awaitLeaderFirst().getFirst(), random);
+        }
+    },
+
+    /** The first of the two name servers stops answering, and then the leader is lost. */
+    SLOW_DNS {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            rig.breakDns(NameServers.State.FIRST_LOST);
+            return lose(rig, rig.awaitLeaderFirst().getFirst(), random);
+        }
+    },
+
+    /** Large packets to and from one node are dropped. The write with which {@link Nemesis} checks progress needs them. */
+    SIZE_LIMIT {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
+            rig.network.limitPacketSize(node.place);
+            return node.nodeId;
+        }
+    },
+
+    /** The output of one node is a full pipe. If that is a follower, the leader is lost. */
+    BLOCKED_OUTPUT {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            List<ChaosNode> nodes = rig.awaitLeaderFirst();
+            int index = random.nextInt(nodes.size());
+            nodes.get(index).blockOutput();
+            return nodes.get(index).nodeId + (index == 0 ? "" : " " + lose(rig, nodes.getFirst(), random));
+        }
     };
 
     /** Begins it; returns what was drawn. */
@@ -241,6 +290,12 @@ enum Fault {
         return this != KILL_MAJORITY && this != PAUSE && this != LOSS;
     }
 
+    /** Whether the bound for a gap is checked while it lasts. It then comes alone, so that a majority stays healthy. */
+    boolean isLasting() {
+        return EnumSet.of(REFUSING_DNS, HANGING_DNS, SLOW_DNS, SIZE_LIMIT, BLOCKED_OUTPUT)
+                .contains(this);
+    }
+
     /** Whether a node then needs a snapshot, if this is the only fault and the log has been purged before. */
     boolean forcesASnapshot() {
         return this == WIPE || this == LEFT_BEHIND;
@@ -249,6 +304,16 @@ enum Fault {
     /** Its name as people read it. */
     String words() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static String lose(ChaosCluster rig, ChaosNode node, SplittableRandom random)
+            throws IOException, InterruptedException {
+        if (random.nextBoolean()) {
+            rig.kill(node);
+            return "and kill " + node.nodeId;
+        }
+        rig.loseMachine(node);
+        return "and lose the machine of " + node.nodeId;
     }
 
     private static ChaosNode oneOrLeader(ChaosCluster rig, SplittableRandom random) throws InterruptedException {

@@ -2,8 +2,10 @@ package io.groupmembership.e2e.chaos;
 
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Decides what caused a time in which nobody worked, and by when it had to end. The bounds are those of
@@ -18,6 +20,8 @@ record GapClassifier(Duration interval, Duration lease) {
         MEMBER,
         /** The same, but the nodes first have to learn that the member is stalled. */
         HTTP_CUT,
+        /** A fault of the nodes that leaves a healthy majority. The bound counts while it lasts. */
+        MINORITY,
         /** The bound counts from its end. */
         NODES
     }
@@ -46,7 +50,7 @@ record GapClassifier(Duration interval, Duration lease) {
         return switch (kind) {
             case MEMBER -> Duration.ZERO;
             case HTTP_CUT -> lease.plus(interval.multipliedBy(3)).plusSeconds(11);
-            case NODES -> Duration.ofSeconds(10);
+            case MINORITY, NODES -> Duration.ofSeconds(10);
         };
     }
 
@@ -55,6 +59,7 @@ record GapClassifier(Duration interval, Duration lease) {
         Duration countsFrom = gap.from;
         Duration bound = failover();
         Map<Kind, String> causes = new EnumMap<>(Kind.class);
+        Set<Kind> added = EnumSet.noneOf(Kind.class);
         for (Disturbance one : disturbances) {
             if (isAfter(one.from, gap.until) || isAfter(one.from, countsFrom.plus(bound))) {
                 break;
@@ -62,7 +67,7 @@ record GapClassifier(Duration interval, Duration lease) {
             if (isAfter(gap.from, one.until.plus(failover()))) {
                 continue;
             }
-            if (!causes.containsKey(one.kind)) {
+            if (added.add(one.kind == Kind.MINORITY ? Kind.NODES : one.kind)) {
                 bound = bound.plus(addedBy(one.kind));
             }
             if (one.kind != Kind.MEMBER || !isAfter(one.from, gap.from)) {

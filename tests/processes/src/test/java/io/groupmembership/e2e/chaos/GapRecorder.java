@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.chaos;
 
+import static org.awaitility.Awaitility.await;
+
 import io.groupmembership.e2e.chaos.GapClassifier.Disturbance;
 import io.groupmembership.e2e.chaos.GapClassifier.Gap;
 import io.groupmembership.e2e.chaos.GapClassifier.Kind;
@@ -63,6 +65,10 @@ final class GapRecorder {
                 : one);
     }
 
+    synchronized boolean hasOpenGap() {
+        return !open.isEmpty();
+    }
+
     /** Whether a gap of at least this length is open, and not yet overdue. */
     synchronized boolean isUndecided(Duration length) {
         return open.values().stream()
@@ -73,6 +79,17 @@ final class GapRecorder {
     /** Whether new faults must wait, because they would excuse a long gap again and again. */
     boolean needsQuiet() {
         return isUndecided(judge.failover());
+    }
+
+    /** Waits until all work runs or is overdue. */
+    void awaitVerdict() {
+        await("the work runs or is overdue")
+                .atMost(ChaosCluster.REPAIR_TIMEOUT)
+                .until(() -> !isUndecided(Duration.ZERO));
+    }
+
+    Duration failover() {
+        return judge.failover();
     }
 
     Duration lease() {
@@ -131,7 +148,7 @@ final class GapRecorder {
         return table.toString();
     }
 
-    private static String seconds(Duration time) {
+    static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1_000.0);
     }
 }

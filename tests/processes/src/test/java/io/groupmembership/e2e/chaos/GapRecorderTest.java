@@ -75,6 +75,22 @@ class GapRecorderTest {
     }
 
     @Test
+    void theTimeCountsWhileAMajorityIsHealthy() {
+        watch.begin(Kind.MINORITY, "hanging dns");
+        assertOverdueAfter(28 + 10);
+    }
+
+    @Test
+    void aFaultOfAMinorityAndItsRepairAddTheirTimeOnce() {
+        for (Kind kind : List.of(Kind.MINORITY, Kind.NODES)) {
+            watch.begin(kind, "node faults");
+            idleFor(5);
+            watch.end(kind);
+        }
+        assertOverdueAfter(28 + 10);
+    }
+
+    @Test
     void anOldNodeFaultExcusesNothing() {
         watch.begin(Kind.NODES, "node faults");
         watch.end(Kind.NODES);

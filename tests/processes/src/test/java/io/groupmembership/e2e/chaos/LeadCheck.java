@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.Nodes;
 import io.groupmembership.e2e.leaders.Application.Readers;
+import io.groupmembership.e2e.leaders.Candidate;
 import io.groupmembership.e2e.leaders.Candidates;
 import io.groupmembership.e2e.processes.BuildHome;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Never two leaders or two owners of a shard, and never none, as applications see it, during one {@link ChaosRun}. */
@@ -34,18 +34,18 @@ final class LeadCheck {
     private final Thread thread =
             Thread.ofPlatform().name("member nemesis").daemon().unstarted(this::disturb);
 
-    private LeadCheck(Candidates candidates, GapClassifier judge, long seed) {
+    private LeadCheck(Candidates candidates, NameServers dns, GapClassifier judge, long seed) {
         this.gaps = new GapRecorder(judge, System::nanoTime);
         this.candidates = candidates;
-        this.nemesis = new MemberNemesis(candidates, gaps, new SplittableRandom(seed).split());
+        this.nemesis = new MemberNemesis(candidates, dns, gaps, new SplittableRandom(seed).split());
         this.handoversBefore = candidates.handovers();
     }
 
     /** Starts the groups that all runs on this rig use: one with applications and shards, and one with a command. */
     static List<Candidates> startGroups(ChaosCluster rig, Path directory) throws IOException, InterruptedException {
-        String servers =
-                rig.usual().stream().map(node -> node.api().base().toString()).collect(Collectors.joining(","));
-        Candidates candidates = Candidates.of(new Group(rig, "candidates"), servers, directory);
+        String servers = NamedHosts.servers(rig.usual());
+        List<String> prefix = rig.hosts().clientPrefix();
+        Candidates candidates = Candidates.behind(prefix, new Group(rig, "candidates"), servers, directory);
         // a paused node may carry out the join of a killed agent after that of its successor
         String[] options = {"--when-replaced", "wait"};
         candidates.join(BuildHome.PATH, "a", Readers.ALL, options);
@@ -54,14 +54,19 @@ final class LeadCheck {
         candidates.awaitLeader();
         candidates.divide(12);
         candidates.awaitShards();
-        Candidates commands = Candidates.of(new Group(rig, "commands"), servers, directory);
+        Candidates commands = Candidates.behind(prefix, new Group(rig, "commands"), servers, directory);
         commands.joinWithCommand(List.of("d", "e", "f"), options);
         commands.awaitOneCopy();
         return List.of(candidates, commands);
     }
 
     /** Sets the policy, and begins to disturb the members. */
-    static LeadCheck begin(Candidates candidates, Map<String, Integer> policy, long seed) throws IOException {
+    static LeadCheck begin(Candidates candidates, NameServers dns, Map<String, Integer> policy, long seed)
+            throws IOException {
+        // DNS may fail from now on
+        for (Candidate candidate : candidates.all()) {
+            await("the member has joined").atMost(Nodes.TIMEOUT).until(candidate::hasJoined);
+        }
         Group group = candidates.group();
         JsonNode times = await("the policy is set")
                 .atMost(Nodes.TIMEOUT)
@@ -72,7 +77,7 @@ final class LeadCheck {
         Duration interval = Duration.ofMillis(times.required("intervalMillis").asLong());
         GapClassifier judge = new GapClassifier(
                 interval, interval.multipliedBy(times.required("misses").asLong()));
-        LeadCheck check = new LeadCheck(candidates, judge, seed);
+        LeadCheck check = new LeadCheck(candidates, dns, judge, seed);
         check.sampler.start();
         check.thread.start();
         return check;

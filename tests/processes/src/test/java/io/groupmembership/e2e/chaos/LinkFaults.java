@@ -16,6 +16,7 @@ final class LinkFaults {
     private final Network network;
     private final Path delay;
     private final List<Process> delays = new CopyOnWriteArrayList<>();
+    private boolean separated;
 
     /** An established TCP connection to another place, as one of its ends sees it. */
     record Connection(int place, int port, int otherPlace, int otherPort, long sentBytes) {}
@@ -28,25 +29,58 @@ final class LinkFaults {
 
     /** Makes the round trips between this place and all others longer. Clients stay near. */
     void moveAway(int place, Duration roundTrip) throws IOException, InterruptedException {
+        startDelay(place, roundTrip);
+        network.filter(
+                place, "-A", "INPUT", "!", "-i", "lo", "!", "-s", network.here(), "-j", "NFQUEUE", "--queue-bypass");
+    }
+
+    /**
+     * Makes each place a site of its own until {@link #joinSites}, in spite of repairs. Agents and clients are at the first
+     * site, and the name servers are near to all. This takes the packet queue that {@link #moveAway} needs.
+     */
+    void separateSites(Duration roundTrip) throws IOException, InterruptedException {
+        separated = true;
+        for (int place = 1; place <= ChaosCluster.PLACES; place++) {
+            startDelay(place, roundTrip.dividedBy(2));
+            for (int other = 1; other <= ChaosCluster.PLACES; other++) {
+                if (other != place) {
+                    delayPackets(place, "INPUT -s " + network.address(other));
+                }
+            }
+            if (place != 1) {
+                delayPackets(place, "INPUT -s " + network.here());
+                delayPackets(place, "OUTPUT -d " + network.here());
+            }
+        }
+    }
+
+    void joinSites() throws IOException, InterruptedException {
+        for (int place = 1; place <= ChaosCluster.PLACES; place++) {
+            network.filter(place, "-t", "mangle", "-F");
+        }
+        separated = false;
+        end();
+    }
+
+    private void delayPackets(int place, String match) throws IOException, InterruptedException {
+        network.filter(place, ("-t mangle -A " + match + " -j NFQUEUE").split(" "));
+    }
+
+    private void startDelay(int place, Duration time) throws IOException {
         Process holding = new ProcessBuilder(
-                        network.at(place, List.of(delay.toString(), String.valueOf(roundTrip.toMillis()))))
+                        network.at(place, List.of(delay.toString(), String.valueOf(time.toMillis()))))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         delays.add(holding);
         if (holding.inputReader().readLine() == null) {
             throw new IOException("packets can't be delayed");
         }
-        network.filter(
-                place, "-A", "INPUT", "!", "-i", "lo", "!", "-s", network.here(), "-j", "NFQUEUE", "--queue-bypass");
     }
 
     List<Connection> connections(int place) throws IOException {
-        Process listing = new ProcessBuilder(network.at(place, List.of("ss", "-HtniO", "state", "established")))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
         List<Connection> connections = new ArrayList<>();
         // the third and fourth columns are the ends, such as [::ffff:10.200.1.2]:7710
-        for (String line : listing.inputReader().lines().toList()) {
+        for (String line : established(place, "-HtniO")) {
             String[] columns = line.replace("]", "").trim().split("\\s+", -1);
             String here = columns[2];
             String there = columns[3];
@@ -59,6 +93,20 @@ final class LinkFaults {
             }
         }
         return connections;
+    }
+
+    /** Lists the established TCP connections of one process, as lines of ss. */
+    List<String> connectionsOf(int place, long pid) throws IOException {
+        return established(place, "-Htnp").stream()
+                .filter(line -> line.contains("pid=" + pid + ","))
+                .toList();
+    }
+
+    private List<String> established(int place, String options) throws IOException {
+        Process listing = new ProcessBuilder(network.at(place, List.of("ss", options, "state", "established")))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        return listing.inputReader().lines().toList();
     }
 
     private static int port(String end) {
@@ -86,6 +134,13 @@ final class LinkFaults {
                 String.valueOf(toPort),
                 "-j",
                 "DROP");
+    }
+
+    /** Ends the delays of {@link #moveAway}. */
+    void heal() {
+        if (!separated) {
+            end();
+        }
     }
 
     /** Ends the programs that hold packets. {@link Network#heal} removes the rules. */

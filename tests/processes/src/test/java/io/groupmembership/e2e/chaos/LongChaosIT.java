@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every fault alone and all together, with random seeds, on a cluster that is old and nearly full. */
@@ -26,11 +25,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Needs({"root", "ip", "iptables", "cc", "go"})
 class LongChaosIT {
+    private static final List<Fault> FAULTS = ChaosFixture.chosenFaults();
+
     /** Of a long run: two fifths for the faults one by one, two for all together, and one for those of members alone. */
     private static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("gm.minutes", 0));
 
     private static final Duration ALONE =
-            SOAK.isZero() ? Duration.ofSeconds(3) : SOAK.multipliedBy(2).dividedBy(5L * Fault.values().length);
+            SOAK.isZero() ? Duration.ofSeconds(3) : SOAK.multipliedBy(2).dividedBy(5L * FAULTS.size());
     private static final Duration TOGETHER =
             SOAK.isZero() ? Duration.ofSeconds(30) : SOAK.multipliedBy(2).dividedBy(5);
     private static final Duration MEMBERS = SOAK.isZero() ? Duration.ofSeconds(60) : SOAK.dividedBy(5);
@@ -53,8 +54,12 @@ class LongChaosIT {
         return Long.getLong("gm.seed", ThreadLocalRandom.current().nextLong(1_000_000));
     }
 
+    static List<Fault> faults() {
+        return FAULTS;
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("faults")
     void eachFaultAlone(Fault fault) throws Exception {
         chaos.assertNoViolation(List.of(fault), seed(), ALONE);
     }
@@ -82,7 +87,7 @@ class LongChaosIT {
     @ParameterizedTest
     @MethodSource("together")
     void allFaultsTogether(Duration time) throws Exception {
-        chaos.assertNoViolation(List.of(Fault.values()), seed(), time);
+        chaos.assertNoViolation(FAULTS, seed(), time);
     }
 
     @Test

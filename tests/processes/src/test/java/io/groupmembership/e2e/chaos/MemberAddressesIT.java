@@ -66,7 +66,13 @@ class MemberAddressesIT {
                 "JAVA_TOOL_OPTIONS", hostsFile(network.address(WEB) + " web-01"), "GM_TRUSTED_PROXIES", "127.0.0.1");
         for (int place = 1; place <= 2; place++) {
             nodes.add(new ChaosNode(
-                    place, ChaosNode.small(), network, directory, directory.resolve("volume-" + place), names));
+                    place,
+                    ChaosNode.small(),
+                    network,
+                    directory,
+                    directory.resolve("volume-" + place),
+                    names,
+                    Optional.empty()));
             nodes.getLast().start();
         }
         formCluster();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +24,8 @@ import java.util.concurrent.TimeUnit;
  * Disturbs the members of a group, mostly its leader, as a seed says, while the {@link Nemesis} disturbs the nodes. So
  * each of its requests may fail, or take effect late.
  *
- * <p>Each round spares one member, so somebody can always do the work. Some rounds last until somebody does.
+ * <p>Each round spares one member, so somebody can always do the work. Some rounds last until somebody does. An agent that
+ * starts while DNS fails knows no address, so the same member is spared until DNS works again.
  */
 final class MemberNemesis {
     private static final List<String> TYPE = List.of("Content-Type", "application/json");
@@ -51,8 +53,10 @@ final class MemberNemesis {
     private final GapRecorder gaps;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<String> strikes = new CopyOnWriteArrayList<>();
+    private final NameServers dns;
 
-    MemberNemesis(Candidates candidates, GapRecorder gaps, SplittableRandom random) {
+    MemberNemesis(Candidates candidates, NameServers dns, GapRecorder gaps, SplittableRandom random) {
+        this.dns = dns;
         this.gaps = gaps;
         this.candidates = candidates;
         this.random = random;
@@ -64,10 +68,11 @@ final class MemberNemesis {
      * them.
      */
     void run() throws IOException, InterruptedException {
+        Candidate spared = candidates.all().getFirst();
         do {
             undrain(candidates.all());
             rest(100, 1_000);
-            playRound();
+            spared = playRound(spared);
             for (Candidate candidate : candidates.all()) {
                 candidate.revive();
             }
@@ -78,20 +83,30 @@ final class MemberNemesis {
         stopped.countDown();
     }
 
-    private void playRound() throws IOException, InterruptedException {
+    /** Returns the member that it has spared. */
+    private Candidate playRound(Candidate sparedBefore) throws IOException, InterruptedException {
         List<Candidate> all = candidates.all();
         Candidate any = all.get(random.nextInt(all.size()));
         Candidate target = random.nextInt(5) > 0 ? awaitLeader().orElse(any) : any;
         List<Candidate> others = new ArrayList<>(all);
         others.remove(target);
-        Candidate spared = others.remove(random.nextInt(others.size()));
+        Candidate drawn = others.remove(random.nextInt(others.size()));
         await("the spared member has joined")
                 .atMost(ChaosCluster.REPAIR_TIMEOUT)
-                .until(spared::hasJoined);
+                .until(() -> drawn.hasJoined() || !dns.areWorking());
+        Candidate spared = drawn.hasJoined() && dns.areWorking() ? drawn : sparedBefore;
+        // the drawn member takes the role that the spared one would have had
+        Collections.replaceAll(others, spared, drawn);
+        disturb(target.equals(spared) ? drawn : target, others.getFirst(), spared);
+        return spared;
+    }
+
+    private void disturb(Candidate target, Candidate bystander, Candidate spared)
+            throws IOException, InterruptedException {
         Optional<PacketFilter> cut = Optional.empty();
         // a disconnected member that works on some shards may keep others idle, so that group has no bound
         if (candidates.hasCommand() && random.nextInt(4) == 0) {
-            cut = Optional.of(cutHttp(random.nextInt(3) == 0 ? target : others.getFirst()));
+            cut = Optional.of(cutHttp(random.nextInt(3) == 0 ? target : bystander));
         }
         try {
             strikeOneMember(target);

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Network namespaces, one for each place of a node, joined by a bridge in a namespace of its own: the packet filters of
@@ -42,6 +44,9 @@ final class Network implements StartedResources.Part {
         ip("-n", bridge, "link", "set", "br0", "up");
         join(bridge, prefix + "h", prefix + "x");
         ip("address", "add", subnet + HERE + "/24", "dev", prefix + "h");
+        for (String address : nameServers()) {
+            ip("address", "add", address + "/24", "dev", prefix + "h");
+        }
         ip("link", "set", prefix + "h", "up");
         for (int place = 1; place <= places; place++) {
             String namespace = namespace(place);
@@ -76,6 +81,11 @@ final class Network implements StartedResources.Part {
     /** The address of this machine. */
     String here() {
         return subnet + HERE;
+    }
+
+    /** Two more addresses of this machine, for {@link NameServers}. */
+    List<String> nameServers() {
+        return List.of(address(HERE - 2), address(HERE - 1));
     }
 
     /** A command as it is run at a place; the process that it is has the id of the one that is started. */
@@ -116,10 +126,40 @@ final class Network implements StartedResources.Part {
                 "DROP");
     }
 
+    /** These places hear each other, but nobody else: no other place, no client and no name server. */
+    void isolate(List<Integer> site) throws IOException, InterruptedException {
+        dropAtBorder(site, "-j DROP");
+    }
+
+    /** Drops packets above 1,400 bytes to and from this place, and tells nobody, as a tunnel with a wrong MTU does. */
+    void limitPacketSize(int place) throws IOException, InterruptedException {
+        dropAtBorder(List.of(place), "-m length --length 1401: -j DROP");
+    }
+
+    /** The receiver drops a packet, so that the sender gets no error. But this machine's own filter is left alone. */
+    private void dropAtBorder(List<Integer> site, String rule) throws IOException, InterruptedException {
+        String machine = here() + "," + String.join(",", nameServers());
+        List<Integer> others = IntStream.rangeClosed(1, places)
+                .boxed()
+                .filter(place -> !site.contains(place))
+                .toList();
+        for (int place : site) {
+            filter(place, ("-I INPUT -s " + addresses(others) + "," + machine + " " + rule).split(" "));
+            filter(place, ("-I OUTPUT -d " + machine + " " + rule).split(" "));
+        }
+        for (int place : others) {
+            filter(place, ("-I INPUT -s " + addresses(site) + " " + rule).split(" "));
+        }
+    }
+
+    private String addresses(List<Integer> some) {
+        return some.stream().map(this::address).collect(Collectors.joining(","));
+    }
+
     /** All is well between all places. */
     void heal() throws IOException, InterruptedException {
         for (int place = 1; place <= places; place++) {
-            filter(place, "-F", "INPUT");
+            filter(place, "-F");
         }
     }
 

@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -31,10 +33,8 @@ final class RequestSender {
     private static final Duration REST = Duration.ofMillis(20);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(1))
-            .build();
+    /** For the client of each cluster, a copy that gives up connecting well before a request times out. */
+    private static final Map<HttpClient, HttpClient> CLIENTS = new ConcurrentHashMap<>();
 
     private final Supplier<List<NodeApi>> nodes;
     private final SplittableRandom random;
@@ -98,8 +98,9 @@ final class RequestSender {
         for (int i = 0; i < headers.size(); i += 2) {
             request.header(headers.get(i), headers.get(i + 1));
         }
+        HttpClient client = CLIENTS.computeIfAbsent(node.client(), _ -> node.newClient(TIMEOUT.dividedBy(2)));
         try {
-            return outcome(HTTP.send(request.build(), BodyHandlers.ofByteArray()));
+            return outcome(client.send(request.build(), BodyHandlers.ofByteArray()));
         } catch (ConnectException | HttpConnectTimeoutException e) {
             return new Outcome.NotDone();
         } catch (IOException e) {

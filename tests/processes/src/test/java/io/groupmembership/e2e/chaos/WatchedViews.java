@@ -37,14 +37,16 @@ final class WatchedViews implements StartedResources.Part {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final Map<NodeApi, Map<String, Long>> seen = new ConcurrentHashMap<>();
     private final List<Thread> readers = new ArrayList<>();
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(1))
-            .build();
+    private final HttpClient http;
     private volatile boolean ended;
 
+    private WatchedViews(HttpClient http) {
+        this.http = http;
+    }
+
     static WatchedViews of(List<NodeApi> nodes) {
-        WatchedViews views = StartedResources.add(new WatchedViews());
+        WatchedViews views =
+                StartedResources.add(new WatchedViews(nodes.getFirst().newClient(Duration.ofSeconds(1))));
         for (NodeApi node : nodes) {
             views.seen.put(node, new ConcurrentHashMap<>());
             views.readers.add(Thread.ofVirtual().name("watch " + node.base()).start(() -> views.follow(node)));

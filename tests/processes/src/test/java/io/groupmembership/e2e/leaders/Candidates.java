@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ public final class Candidates implements StartedResources.Part {
     /** Plus an agent's port: the group id of its processes, by which a packet filter knows them. */
     private static final int GROUP_IDS = 30_000;
 
+    private final List<String> prefix;
     private final Group group;
     private final String servers;
     private final Path directory;
@@ -42,7 +44,8 @@ public final class Candidates implements StartedResources.Part {
     private Optional<LeaderCommand> command = Optional.empty();
     private final List<Candidate> all = new CopyOnWriteArrayList<>();
 
-    private Candidates(Group group, String servers, Path directory) {
+    private Candidates(List<String> prefix, Group group, String servers, Path directory) {
+        this.prefix = prefix;
         this.group = group;
         this.servers = servers;
         this.directory = directory;
@@ -54,7 +57,13 @@ public final class Candidates implements StartedResources.Part {
      * @param servers the nodes that the agents ask
      */
     public static Candidates of(Group group, String servers, Path directory) throws IOException, InterruptedException {
-        return StartedResources.add(new Candidates(group.withPolicy(Group.SEATED), servers, directory));
+        return behind(List.of(), group, servers, directory);
+    }
+
+    /** The same for agents whose command lines begin with a prefix, such as one that enters a namespace. */
+    public static Candidates behind(List<String> prefix, Group group, String servers, Path directory)
+            throws IOException, InterruptedException {
+        return StartedResources.add(new Candidates(prefix, group.withPolicy(Group.SEATED), servers, directory));
     }
 
     /**
@@ -70,7 +79,7 @@ public final class Candidates implements StartedResources.Part {
                 memberId,
                 port,
                 readers,
-                () -> AgentProcess.ofBuild(home, directory, servers, group.name(), memberId, arguments));
+                () -> AgentProcess.ofBuild(prefix, home, directory, servers, group.name(), memberId, arguments));
     }
 
     /** Starts agents that run a command while they lead, which makes that command the group's work. Needs root. */
@@ -79,7 +88,8 @@ public final class Candidates implements StartedResources.Part {
         command = Optional.of(shared);
         for (String memberId : memberIds) {
             int port = FreePorts.next();
-            List<String> asGroup = List.of("setpriv", "--regid", String.valueOf(GROUP_IDS + port), "--clear-groups");
+            List<String> asGroup = new ArrayList<>(prefix);
+            Collections.addAll(asGroup, "setpriv", "--regid", String.valueOf(GROUP_IDS + port), "--clear-groups");
             String[] arguments = arguments(port, Stream.concat(Stream.of(options), shared.arguments().stream()));
             add(
                     memberId,

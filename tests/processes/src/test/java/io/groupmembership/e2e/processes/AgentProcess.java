@@ -66,7 +66,14 @@ public final class AgentProcess implements StartedResources.Part {
     /** Starts the agent of another build, below its root. */
     public static AgentProcess ofBuild(
             Path home, Path directory, String servers, String group, String id, String... more) throws IOException {
-        return start(List.of(), BuildHome.agentJar(home), directory, Map.of(), servers, group, id, more);
+        return ofBuild(List.of(), home, directory, servers, group, id, more);
+    }
+
+    /** The same behind these words. */
+    public static AgentProcess ofBuild(
+            List<String> words, Path home, Path directory, String servers, String group, String id, String... more)
+            throws IOException {
+        return start(words, BuildHome.agentJar(home), directory, Map.of(), servers, group, id, more);
     }
 
     /** Starts one behind these words, such as those that enter a network namespace. */
@@ -142,7 +149,7 @@ public final class AgentProcess implements StartedResources.Part {
         return id;
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 

@@ -27,7 +27,15 @@ public record GmRun(int status, String out, String err) {
     }
 
     static Running start(Path directory, Map<String, String> environment, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(BuildHome.gm().toString()));
+        return start(List.of(), directory, environment, arguments);
+    }
+
+    /** Starts it behind a prefix, such as one that enters a network namespace. */
+    public static Running start(
+            List<String> prefix, Path directory, Map<String, String> environment, String... arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(prefix);
+        command.add(BuildHome.gm().toString());
         command.addAll(List.of(arguments));
         Path out = Files.createTempFile(directory, "gm-", ".out");
         Path err = Files.createTempFile(directory, "gm-", ".err");
@@ -45,8 +53,8 @@ public record GmRun(int status, String out, String err) {
     }
 
     /** One that has not ended yet. */
-    record Running(String arguments, Process process, Path out, Path err) implements StartedResources.Part {
-        GmRun await() throws IOException, InterruptedException {
+    public record Running(String arguments, Process process, Path out, Path err) implements StartedResources.Part {
+        public GmRun await() throws IOException, InterruptedException {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("gm " + arguments + " does not end");
             }
@@ -61,7 +69,7 @@ public record GmRun(int status, String out, String err) {
             output().await(pattern.pattern(), pattern.asPredicate());
         }
 
-        private ProcessOutput output() {
+        public ProcessOutput output() {
             return new ProcessOutput(process, out, ProcessCluster.TIMEOUT);
         }
 
