@@ -2,12 +2,14 @@ package io.groupmembership.node;
 
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.admin.BootstrapServer;
+import io.groupmembership.node.dns.RememberingResolver;
 import io.groupmembership.node.health.HealthServer;
 import io.groupmembership.node.identity.DataDirectoryLock;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.identity.VolumeMetadata;
+import io.groupmembership.node.output.QueuedOutput;
 import io.groupmembership.node.raft.ProcessExit;
 import io.groupmembership.node.raft.RecoveryCompletion;
 import io.groupmembership.node.raft.storage.OfflineBackup;
@@ -20,11 +22,11 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node once its identity is known. */
@@ -37,13 +39,16 @@ public final class Main {
 
     private static final int MAX_PORT = 65_535;
 
+    private static final Semaphore LOG_WRITTEN = new Semaphore(0);
+
     private Main() {}
 
     public static void main(String[] arguments) {
         if (arguments.length == 2 && arguments[0].equals("backup")) {
             System.exit(backUp(Path.of(arguments[1])));
         }
-        shortenDnsCaching();
+        QueuedOutput.install();
+        RememberingResolver.install();
         try {
             // these are read again later; reading them here ends the process with a clear message if they are invalid
             NodeTls tls = NodeTls.of(setting("gm.tls-dir").map(Path::of));
@@ -62,8 +67,14 @@ public final class Main {
         } catch (InvalidSetupException e) {
             exit(ProcessExit.EXIT_CONFIGURATION, e);
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(Main::haltIfShutdownHangs, "stop-limit"));
+        Runtime.getRuntime().addShutdownHook(new Thread(Main::awaitExit, "stop-limit"));
         Quarkus.run(null, Main::exit, arguments);
+    }
+
+    /** Keeps the JVM from ending before Quarkus has stopped, and its last lines are written. */
+    private static void awaitExit() {
+        haltIfShutdownHangs();
+        LOG_WRITTEN.acquireUninterruptibly();
     }
 
     /**
@@ -96,25 +107,20 @@ public final class Main {
      * Prints the failure, if any, and exits. As Quarkus' exit handler, it replaces Quarkus' report of a failed start.
      */
     private static void exit(int exitCode, @Nullable Throwable failure) {
+        QueuedOutput.STANDARD.drain();
+        LOG_WRITTEN.release();
         if (failure == null) {
             System.exit(exitCode);
             return;
         }
+        // standard error may be blocked too
+        haltIfShutdownHangs();
         Optional<String> configurationError = StartupErrors.configurationError(failure);
         if (configurationError.isEmpty()) {
             failure.printStackTrace();
         }
         System.err.println("gm-node: " + configurationError.orElse("could not start: " + failure));
         System.exit(configurationError.isPresent() ? ProcessExit.EXIT_CONFIGURATION : exitCode);
-    }
-
-    /**
-     * Keeps DNS caching short: a restarted peer may have a new address under its old name. Security properties override
-     * system properties.
-     */
-    static void shortenDnsCaching() {
-        Security.setProperty("networkaddress.cache.ttl", "1");
-        Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 
     /**

@@ -3,6 +3,7 @@ package io.groupmembership.node;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -77,6 +78,17 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(NODE + ".api..", NODE + ".watch..", NODE + ".admin..", NODE + ".page..")
+                .check(classes);
+    }
+
+    @Test
+    void noPeriodicJobCanEndSilently() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(NODE + ".schedule")
+                .should()
+                .callMethodWhere(DescribedPredicate.describe(
+                        "schedules a periodic job", call -> call.getName().matches("schedule(At|With)Fixed.*")))
                 .check(classes);
     }
 

@@ -113,6 +113,8 @@ public class ControllerLifecycle {
             delay = certificates.reconcile();
         } catch (KubernetesClientException e) {
             LOG.warn("can't maintain the webhook's certificates: {}", e.getMessage());
+        } catch (RuntimeException | Error e) {
+            LOG.warn("can't maintain the webhook's certificates", e);
         }
         var _ = executor.schedule(this::reconcileCertificates, Math.max(1, delay.toMillis()), TimeUnit.MILLISECONDS);
     }

@@ -1,5 +1,7 @@
 package io.groupmembership.operator;
 
+import static io.groupmembership.operator.schedule.PeriodicJobs.schedule;
+
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.operator.cluster.DeletedClusterSweep;
 import io.groupmembership.operator.cluster.NodeConnections;
@@ -20,13 +22,9 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Schedules the leading operator's background jobs. Each covers all clusters, and runs again even after a failure. */
 final class PeriodicSweeps {
-    private static final Logger LOG = LoggerFactory.getLogger(PeriodicSweeps.class);
     private static final Duration DELETED_CLUSTERS_INTERVAL = Duration.ofSeconds(10);
     private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(30);
     private static final Duration EVENTS_INTERVAL = Duration.ofSeconds(10);
@@ -78,20 +76,6 @@ final class PeriodicSweeps {
                 () -> bindings.sweep(key -> mirrors.cluster(key).isPresent()));
         schedule(sweeper, EVENTS_INTERVAL, () -> nonMembers.sweep(pods.all(), mirrors.newMembershipLookup()));
         schedule(joiner, NEW_PODS_INTERVAL, () -> agentless.sweep(pods.all(), mirrors.newMembershipLookup()));
-    }
-
-    private static void schedule(ScheduledExecutorService thread, Duration interval, Runnable sweep) {
-        var _ = thread.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        sweep.run();
-                    } catch (RuntimeException e) {
-                        LOG.warn("a sweep failed: {}", e.toString());
-                    }
-                },
-                interval.toMillis(),
-                interval.toMillis(),
-                TimeUnit.MILLISECONDS);
     }
 
     void stop() {

@@ -12,23 +12,30 @@ import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.cluster.PeerId;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Checks whether the nodes work, have a majority, survive the next failure, monitor every member, and have room. */
 final class ClusterCheck {
     private static final int MAX_PROBLEMS = 10;
+    private static final String CHECK_NETWORK =
+            "check the network between the nodes: firewalls, DNS, the MTU and certificates";
 
     private final ServerOptions.Target target;
     private final Duration timeout;
     private final List<Finding> findings = new ArrayList<>();
-    private final Set<String> stalled = new HashSet<>();
-    private List<RaftState.Limit> limits = List.of();
+
+    /** What the nodes that have answered say about themselves, by nodeId. */
+    private final Map<String, RaftState> states = new LinkedHashMap<>();
+
+    private List<URI> answering = List.of();
 
     ClusterCheck(ServerOptions.Target target, Duration timeout) {
         this.target = target;
@@ -36,7 +43,7 @@ final class ClusterCheck {
     }
 
     List<Finding> run() {
-        List<URI> answering = target.servers().stream().filter(this::checkNode).toList();
+        answering = target.servers().stream().filter(this::checkNode).toList();
         if (!answering.isEmpty()) {
             checkCluster(new ApiClient(target.connector(), answering, timeout));
             findings.addAll(AddressCheck.run(target.connector(), answering, timeout));
@@ -49,8 +56,7 @@ final class ClusterCheck {
         outcome.findings().stream()
                 .filter(finding -> !findings.contains(finding))
                 .forEach(findings::add);
-        outcome.stalled().ifPresent(stalled::add);
-        limits = limits.isEmpty() ? outcome.limits() : limits;
+        outcome.raft().ifPresent(state -> states.put(state.nodeId(), state));
         return outcome.works();
     }
 
@@ -63,8 +69,7 @@ final class ClusterCheck {
         } catch (CliFailure e) {
             findings.add(Finding.failed(
                     "the nodes have no working majority: " + e.line(),
-                    "members can't join or be removed until a majority runs and can connect: start the missing nodes."
-                            + " If their data is lost for good, see gm recover --help"));
+                    "members can't join or be removed until a majority runs and can connect: " + majorityAdvice()));
             return;
         }
         findings.add(
@@ -75,17 +80,53 @@ final class ClusterCheck {
         checkMonitors(nodes.nodes(), groups.groups());
         checkProblems(ProblemReport.read(client, "/v1/problems"));
         groups.groups().forEach(this::checkShards);
-        findings.addAll(LimitsCheck.run(limits));
+        states.values().stream()
+                .map(RaftState::limits)
+                .filter(limits -> limits != null && !limits.isEmpty())
+                .findFirst()
+                .ifPresent(limits -> findings.addAll(LimitsCheck.run(limits)));
         findings.addAll(NamespaceCheck.run(client));
+    }
+
+    private String majorityAdvice() {
+        List<RaftState.Peer> peers = states.values().stream()
+                .max(Comparator.comparingLong(RaftState::commitIndex))
+                .map(RaftState::peers)
+                .orElse(List.of());
+        List<String> running = states.values().stream()
+                .filter(state -> peers.stream().anyMatch(peer -> peer.peerId().equals(state.peerId())))
+                .map(RaftState::nodeId)
+                .sorted()
+                .toList();
+        return running.size() > peers.size() / 2
+                ? "enough nodes run (" + String.join(", ", running) + "), so " + CHECK_NETWORK
+                : "start the missing nodes. If they run, " + CHECK_NETWORK
+                        + ". Only if their data is lost for good, see gm recover --help";
+    }
+
+    /** Whether a node has answered this check, or answers the leader's heartbeats. */
+    private boolean runs(Nodes.Node node) {
+        return states.containsKey(node.nodeId())
+                || answering.stream().anyMatch(server -> server.toString().equals(node.address()))
+                || states.values().stream()
+                        .filter(state -> "leader".equals(state.role()))
+                        .flatMap(leader -> leader.peers().stream()
+                                .filter(peer -> !leader.silentPeers().contains(peer.peerId())))
+                        .anyMatch(peer -> PeerId.nodeId(peer.peerId()).equals(node.nodeId()));
     }
 
     private void checkLiveNodes(List<Nodes.Node> nodes) {
         List<Nodes.Node> down = nodes.stream().filter(node -> !node.live()).toList();
         for (Nodes.Node node : down) {
-            if (!stalled.contains(node.nodeId())) {
+            RaftState state = states.get(node.nodeId());
+            if (!runs(node)) {
                 findings.add(Finding.failed(
                         node.nodeId() + " is down",
                         "start it, or if its disk is lost: gm nodes replace " + node.nodeId()));
+            } else if (state == null || state.stall() == null) {
+                findings.add(Finding.failed(
+                        node.nodeId() + " runs, but has no working connection with the leader",
+                        "unless it has just started, " + CHECK_NETWORK));
             }
         }
         int size = nodes.size();

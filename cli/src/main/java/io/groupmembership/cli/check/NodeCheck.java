@@ -8,10 +8,13 @@ import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.dns.RememberedName;
 import io.groupmembership.protocol.tls.CertificateLife;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -30,28 +33,30 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
 
     /**
      * @param works whether the node is worth asking about the cluster
-     * @param stalled its nodeId, if it runs but makes no progress
-     * @param limits empty if the node does not tell them
+     * @param raft empty if the node does not tell it
      */
-    record Outcome(boolean works, Optional<String> stalled, List<RaftState.Limit> limits, List<Finding> findings) {}
+    record Outcome(boolean works, Optional<RaftState> raft, List<Finding> findings) {}
 
     Outcome run() {
         // first, because a node with a stuck state machine answers nothing else
         Optional<RaftState> raft = raftState();
-        Optional<Outcome> stall = raft.flatMap(NodeCheck::stall);
+        List<Finding> findings = new ArrayList<>();
+        raft.ifPresent(state -> Objects.requireNonNullElse(state.warnings(), List.<String>of())
+                .forEach(warning -> findings.add(warning(state.nodeId(), warning))));
+        Optional<Finding> stall = raft.flatMap(NodeCheck::stall);
         if (stall.isPresent()) {
-            return stall.get();
+            findings.addFirst(stall.get());
+            return new Outcome(false, raft, findings);
         }
         try {
             var _ = read(ApiPath.NODES + "?consistency=stale", Nodes.class);
         } catch (CliFailure e) {
-            return new Outcome(false, Optional.empty(), List.of(), List.of(failed(e)));
+            findings.addFirst(failed(e));
+            return new Outcome(false, raft, findings);
         }
-        List<Finding> findings = new ArrayList<>(List.of(Finding.ok(server + " answers")));
-        findings.addAll(certificates());
-        raft.ifPresent(state -> Objects.requireNonNullElse(state.warnings(), List.<String>of())
-                .forEach(warning -> findings.add(warning(state.nodeId(), warning))));
-        return new Outcome(true, Optional.empty(), raft.map(RaftState::limits).orElse(List.of()), findings);
+        findings.addFirst(Finding.ok(server + " answers"));
+        findings.addAll(1, certificates());
+        return new Outcome(true, raft, findings);
     }
 
     /** Converts a node's warning to a finding. Its text ends with what to do, after a colon. */
@@ -70,9 +75,24 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
                         "use a certificate or token that may list nodes and groups");
             case CERTIFICATE_EXPIRED -> Finding.failed(silent + failure.line(), RENEW);
             // without the general advice for such a server, because the finding has its own
-            case UNREACHABLE -> Finding.failed(silent + "it can't be reached", advice);
+            case UNREACHABLE ->
+                resolves()
+                        ? Finding.failed(silent + "it can't be reached", advice)
+                        : Finding.failed(
+                                silent + "DNS does not resolve its name",
+                                "check the name, and the name servers of this machine");
             case OTHER -> Finding.failed(silent + failure.line(), advice);
         };
+    }
+
+    private boolean resolves() {
+        String host = server.getHost();
+        try {
+            var _ = new RememberedName(host, () -> List.of(InetAddress.getAllByName(host))).resolve(timeout, true);
+            return true;
+        } catch (UnknownHostException e) {
+            return false;
+        }
     }
 
     private <T> T read(String path, Class<T> type) {
@@ -88,7 +108,7 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
         }
     }
 
-    private static Optional<Outcome> stall(RaftState state) {
+    private static Optional<Finding> stall(RaftState state) {
         return Optional.ofNullable(state.stall())
                 .map(stall -> Finding.failed(
                         state.nodeId() + " makes no progress: for "
@@ -99,8 +119,7 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
                             case "disk" -> "repair its disk, or replace the node: gm nodes replace " + state.nodeId();
                             case "majority" -> "check the other nodes, their disks, and the network to them";
                             default -> "restart it; kill -QUIT first, to get its threads for a bug report";
-                        }))
-                .map(finding -> new Outcome(false, Optional.of(state.nodeId()), List.of(), List.of(finding)));
+                        }));
     }
 
     private List<Finding> certificates() {

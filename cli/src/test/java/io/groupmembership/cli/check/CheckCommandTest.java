@@ -139,6 +139,39 @@ final class CheckCommandTest {
         }
     }
 
+    /** A follower of three nodes that has been declared down. Its one answer has the fields for all requests. */
+    private static CannedServer follower(String nodeId, boolean hasMajority) {
+        String answer = """
+                {"nodeId":"ID","peerId":"ID.a","role":"follower","leader":"node-3","groups":[],"namespaces":[],\
+                "peers":[{"peerId":"node-1.a"},{"peerId":"node-2.a"},{"peerId":"node-3.a"}],\
+                "warnings":["DNS lookups fail: check them"],"nodes":[{"nodeId":"ID","live":false}]}\
+                """.replace("ID", nodeId);
+        return new CannedServer(exchange -> {
+            boolean serves = hasMajority || exchange.getRequestURI().toString().matches(".*(stale|raft)");
+            CannedServer.send(exchange, serves ? 200 : 503, "application/json", answer);
+        });
+    }
+
+    @Test
+    void nobodyIsToldToReplaceANodeThatAnswers() {
+        try (CannedServer server = follower("node-1", true)) {
+            assertThat(GmRun.of(server.url(), "check").out())
+                    .contains("node-1 runs, but has no working connection", "node-1: DNS lookups fail")
+                    .doesNotContain("replace", "is down");
+        }
+    }
+
+    @Test
+    void nobodyIsToldToRecoverIfAMajorityAnswers() {
+        try (CannedServer one = follower("node-1", false);
+                CannedServer two = follower("node-2", false)) {
+            assertThat(GmRun.of(one.url() + "," + two.url(), "check", "--timeout", "3s")
+                            .out())
+                    .contains("enough nodes run (node-1, node-2), so check the network")
+                    .doesNotContain("recover");
+        }
+    }
+
     @Test
     void aServerThatDoesNotAnswerIsNamed() {
         GmRun run = GmRun.of("http://127.0.0.1:1", "check", "--timeout", "1s");

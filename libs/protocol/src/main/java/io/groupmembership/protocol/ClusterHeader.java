@@ -7,5 +7,11 @@ package io.groupmembership.protocol;
 public final class ClusterHeader {
     public static final String NAME = "Gm-Cluster-Id";
 
+    /**
+     * A hash of the cluster's id, in every response without TLS. An agent recognizes its cluster by it before it sends
+     * credentials. The id itself is not for everybody, because the heartbeat secret may be derived from it.
+     */
+    public static final String HASH = "Gm-Cluster-Hash";
+
     private ClusterHeader() {}
 }

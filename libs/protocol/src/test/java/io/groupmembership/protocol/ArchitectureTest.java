@@ -10,13 +10,13 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 /**
- * What travels is values: the agent carries this module into every process, so it needs the JDK and nothing else. Four
- * packages touch the world, and say so by their names: clock, which reads one, client, for applications, files, which
+ * What travels is values: the agent carries this module into every process, so it needs the JDK and nothing else. Five
+ * packages touch the world, and say so by their names: clock, which reads one, client, for applications, dns, which waits for lookups, files, which
  * creates data directories, and tls, which reads certificates.
  */
 class ArchitectureTest {
     private static final String[] WITH_IO = {
-        "..protocol.clock", "..protocol.client", "..protocol.files", "..protocol.tls"
+        "..protocol.clock", "..protocol.client", "..protocol.dns", "..protocol.files", "..protocol.tls"
     };
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

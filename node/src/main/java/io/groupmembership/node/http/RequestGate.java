@@ -11,7 +11,9 @@ import io.groupmembership.node.http.request.PathValidation;
 import io.groupmembership.node.http.request.RequestId;
 import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.response.ProblemResponses;
+import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.Limits;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -21,7 +23,9 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -47,8 +51,12 @@ public class RequestGate {
     private final Replica replica;
     private final AccessGuard guard;
     private final HttpMemory memory;
+    private final CharSequence clusterHash;
 
-    RequestGate(ShutdownSignal shutdown, Replica replica, AccessGuard guard, HttpMemory memory) {
+    RequestGate(ShutdownSignal shutdown, Replica replica, AccessGuard guard, HttpMemory memory, NodeIdentity identity) {
+        byte[] id = identity.clusterId().toString().getBytes(StandardCharsets.UTF_8);
+        this.clusterHash = HttpHeaders.createOptimized(
+                Long.toHexString(UUID.nameUUIDFromBytes(id).getLeastSignificantBits()));
         this.memory = memory;
         this.guard = guard;
         this.replica = replica;
@@ -76,6 +84,9 @@ public class RequestGate {
 
     private void admit(RoutingContext http) {
         RequestId.of(http);
+        if (!http.request().isSSL()) {
+            http.response().putHeader(ClusterHeader.HASH, clusterHash);
+        }
         Optional<ProblemException> ambiguous = ambiguity(http.request());
         if (ambiguous.isPresent()) {
             ProblemResponses.send(http, ambiguous.get());

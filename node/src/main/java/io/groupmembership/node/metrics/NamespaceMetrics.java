@@ -2,6 +2,7 @@ package io.groupmembership.node.metrics;
 
 import io.groupmembership.membership.state.NamespaceUsageReader;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.groupmembership.protocol.NamespaceLimit;
 import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.Namespaces.Usage;
@@ -11,6 +12,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -50,7 +51,7 @@ class NamespaceMetrics implements MeterBinder {
             used.register(rows(fullest, Usage::used), true);
             max.register(rows(fullest, Usage::limits), true);
         };
-        var _ = thread.scheduleWithFixedDelay(refresh, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+        PeriodicJobs.schedule(thread, Duration.ofSeconds(PERIOD_SECONDS), refresh);
     }
 
     /** Returns the namespaces nearest to a limit. Reads page by page, so that entries are applied in between. */

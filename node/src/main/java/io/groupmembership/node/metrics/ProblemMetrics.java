@@ -1,6 +1,7 @@
 package io.groupmembership.node.metrics;
 
 import io.groupmembership.node.recent.GroupProblemTracker;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.groupmembership.protocol.api.GroupProblems.GroupProblem;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -8,12 +9,11 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.jboss.logging.Logger;
 
 /**
  * Metrics of the worst problems of groups. Its regular scan also lets {@link GroupProblemTracker} notice when they
@@ -38,21 +38,17 @@ class ProblemMetrics implements MeterBinder {
         MultiGauge ages = MultiGauge.builder("gm.group.problem.seconds")
                 .description("How long a group has had a problem with its lead or its shards; the worst 100")
                 .register(registry);
-        var _ = thread.scheduleWithFixedDelay(() -> refresh(ages), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+        PeriodicJobs.schedule(thread, Duration.ofSeconds(PERIOD_SECONDS), () -> refresh(ages));
     }
 
     private void refresh(MultiGauge ages) {
-        try {
-            ages.register(
-                    problems.all().stream()
-                            .limit(MAX_SERIES)
-                            .map(ProblemMetrics::row)
-                            .toList(),
-                    true);
-        } catch (RuntimeException e) {
-            // otherwise the executor would never run this again
-            Logger.getLogger(ProblemMetrics.class).warn("can't update the metric of groups' problems", e);
-        }
+
+        ages.register(
+                problems.all().stream()
+                        .limit(MAX_SERIES)
+                        .map(ProblemMetrics::row)
+                        .toList(),
+                true);
     }
 
     private static MultiGauge.Row<Number> row(GroupProblem one) {

@@ -4,6 +4,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.groupmembership.protocol.api.ShardTable;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -11,11 +12,11 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Metrics of the shards of each group that has some. Every node reports the whole cluster: take the maximum over the
@@ -41,8 +42,7 @@ class ShardMetrics implements MeterBinder {
         MultiGauge problems = MultiGauge.builder("gm.shards.problem")
                 .description("1 while shards of a group have no owner, or don't move")
                 .register(registry);
-        var _ = thread.scheduleWithFixedDelay(
-                () -> refresh(shards, problems), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+        PeriodicJobs.schedule(thread, Duration.ofSeconds(PERIOD_SECONDS), () -> refresh(shards, problems));
     }
 
     private void refresh(MultiGauge shards, MultiGauge problems) {

@@ -3,11 +3,13 @@ package io.groupmembership.node.monitor;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramSeal;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -258,6 +261,18 @@ public final class HeartbeatDetector implements FailureDetector {
     @Override
     public void forget(long incarnation) {
         pending.forget(incarnation);
+    }
+
+    /** Keeps the addresses of a member's host until the returned action runs; empty if that host is not a name. */
+    public Optional<Runnable> holdName(MemberSpec member) {
+        try {
+            String host = ProbeAddress.parse(member.heartbeatAddress(), member.mode())
+                    .hostPort()
+                    .host();
+            return HostPort.isAddress(host) ? Optional.empty() : Optional.of(hosts.hold(host));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // its monitor reports the invalid address
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.groupmembership.node.monitor;
 
+import io.groupmembership.protocol.dns.RememberedName;
 import java.io.Closeable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves and caches the addresses of members' hosts. Names are resolved on up to {@value #THREADS} separate threads,
- * because a lookup may take seconds and the event loop must not wait. Used only on the event loop.
+ * because a lookup may take seconds and the event loop must not wait. Only {@link #hold} is for other threads.
  *
- * <p>A name is resolved when its first member is monitored, and again, at most once a second, while members with that
+ * <p>A name is resolved when it is first held, when its first member is monitored, and again, at most once a second, while members with that
  * name miss pings. Known addresses stay in use until others are found, so members that answer are not affected while
  * DNS is down. If no address was ever found for a name, its members miss their pings, because they can't be reached at
  * the address that they gave.
@@ -45,9 +46,12 @@ final class HostResolver implements Closeable {
         private List<InetAddress> addresses = List.of();
         private @Nullable String problem;
         private int members;
+        private int holders;
+        private long acquiredNanos;
         private boolean lookedUp;
         private long lookedUpNanos;
         private boolean inFlight;
+        private Runnable lookup = () -> {};
 
         private Host(String name, boolean literal) {
             this.name = name;
@@ -61,9 +65,14 @@ final class HostResolver implements Closeable {
             return host;
         }
 
-        /** Returns the addresses in the order in which they were found; empty if none was ever found. */
+        /**
+         * Returns the addresses in the order in which they were found; empty if none was ever found. Those of a name
+         * that was only held may be old, so a new lookup gets a moment to replace them.
+         */
         List<InetAddress> addresses() {
-            return addresses;
+            return inFlight && System.nanoTime() - acquiredNanos < RememberedName.MAX_WAIT.toNanos()
+                    ? List.of()
+                    : addresses;
         }
 
         /** Returns why the last lookup failed; empty if it succeeded, or while the first one is in progress. */
@@ -88,12 +97,13 @@ final class HostResolver implements Closeable {
                 5,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name("monitor-lookup-", 0).factory());
+                Thread.ofPlatform().daemon().name("monitor-lookup-", 0).factory(),
+                new ThreadPoolExecutor.DiscardPolicy());
         threads.allowCoreThreadTimeOut(true);
     }
 
     /** Returns the host with this name or IP literal, and counts one more member. */
-    Host acquire(String hostText, long nowNanos) {
+    synchronized Host acquire(String hostText, long nowNanos) {
         Optional<InetAddress> literal = literal(hostText);
         if (literal.isPresent()) {
             Host host = new Host(hostText, true);
@@ -101,9 +111,25 @@ final class HostResolver implements Closeable {
             return host;
         }
         Host host = names.computeIfAbsent(hostText, name -> new Host(name, false));
-        host.members++;
+        if (host.members++ == 0) {
+            host.acquiredNanos = System.nanoTime();
+        }
         refresh(host, nowNanos);
         return host;
+    }
+
+    /** Resolves a name once, and keeps its addresses until the returned action runs. */
+    synchronized Runnable hold(String name) {
+        Host host = names.computeIfAbsent(name, _ -> new Host(name, false));
+        if (host.holders++ == 0 && !host.lookedUp) {
+            refresh(host, 0);
+        }
+        return () -> {
+            synchronized (this) {
+                host.holders--;
+                dropIfUnused(host);
+            }
+        };
     }
 
     private static Optional<InetAddress> literal(String hostText) {
@@ -120,9 +146,17 @@ final class HostResolver implements Closeable {
     }
 
     /** Counts one member fewer, and drops a name without members. */
-    void release(Host host) {
-        if (!host.literal && --host.members == 0) {
+    synchronized void release(Host host) {
+        if (!host.literal) {
+            host.members--;
+            dropIfUnused(host);
+        }
+    }
+
+    private void dropIfUnused(Host host) {
+        if (host.members == 0 && host.holders == 0) {
             names.remove(host.name);
+            threads.remove(host.lookup);
         }
     }
 
@@ -130,13 +164,14 @@ final class HostResolver implements Closeable {
      * Resolves the name again, unless it is an IP address, a lookup is in progress, or one ended within the last
      * second.
      */
-    void refresh(Host host, long nowNanos) {
+    synchronized void refresh(Host host, long nowNanos) {
         boolean fresh = host.lookedUp && nowNanos - host.lookedUpNanos < FRESH_NANOS;
         if (host.literal || host.inFlight || fresh) {
             return;
         }
         host.inFlight = true;
-        threads.execute(() -> results.add(lookUp(host)));
+        host.lookup = () -> results.add(lookUp(host));
+        threads.execute(host.lookup);
     }
 
     private LookupResult lookUp(Host host) {
@@ -154,7 +189,7 @@ final class HostResolver implements Closeable {
     }
 
     /** Applies the results of finished lookups. */
-    void applyResults(long nowNanos) {
+    synchronized void applyResults(long nowNanos) {
         for (LookupResult result = results.poll(); result != null; result = results.poll()) {
             Host host = result.host;
             host.inFlight = false;
@@ -176,7 +211,7 @@ final class HostResolver implements Closeable {
     }
 
     /** Returns the number of cached names. */
-    int size() {
+    synchronized int size() {
         return names.size();
     }
 

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.node.dns.RememberingResolver;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.budget.StateBudget;
 import io.groupmembership.node.raft.ratis.InboundReachability;
@@ -7,10 +8,12 @@ import io.groupmembership.node.raft.ratis.PatchedServerRpc;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -18,7 +21,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. Nodes
  * built from commit fcad2efe and older report no capacity, so they are left out. The answers also show which nodes are
- * back after a restart.
+ * back after a restart. It keeps the remembered addresses of the nodes up to date too.
  */
 final class CapacityPoller implements Runnable {
     static final Duration PERIOD = Duration.ofSeconds(2);
@@ -29,6 +32,7 @@ final class CapacityPoller implements Runnable {
     private final StateBudget budget;
     private final InboundReachability reachability;
     private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
+    private List<String> hosts = List.of();
 
     CapacityPoller(
             RaftServer.Division division,
@@ -46,6 +50,7 @@ final class CapacityPoller implements Runnable {
     @Override
     public void run() {
         Collection<RaftPeer> peers = division.getRaftConf().getAllPeers();
+        rememberAddresses(peers);
         budget.setNodes(
                 peers.stream().map(peer -> RaftPeers.nodeId(peer.getId())).collect(Collectors.toSet()));
         budget.setCapacity(RaftPeers.nodeId(division.getId()), NodeCapacity.ofThisNode(volume));
@@ -56,6 +61,16 @@ final class CapacityPoller implements Runnable {
                 .reduce(CompletableFuture.completedFuture(0), (one, other) -> one.thenCombine(other, Integer::sum))
                 .thenAccept(reachability::setRespondingPeers);
         budget.measureLimits();
+    }
+
+    private void rememberAddresses(Collection<RaftPeer> peers) {
+        List<String> current = peers.stream()
+                .flatMap(peer -> Stream.of(peer.getAddress(), peer.getClientAddress()))
+                .map(address -> address.substring(0, address.lastIndexOf(':')))
+                .toList();
+        hosts.stream().filter(host -> !current.contains(host)).forEach(RememberingResolver::forget);
+        hosts = current;
+        hosts.forEach(RememberingResolver::remember);
     }
 
     /** Completes with 1 if the peer has reported its capacity, and otherwise with 0. */

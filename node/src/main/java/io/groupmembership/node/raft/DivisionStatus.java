@@ -172,7 +172,8 @@ public final class DivisionStatus {
                 leads && sameTerm ? commitIndex : LogPosition.NOT_LEADING,
                 MembershipStateMachine.formatSupportOf(division),
                 Optional.of(MembershipStateMachine.capacityOf(division)),
-                info.getLeaderId() == null);
+                info.getLeaderId() == null,
+                MembershipStateMachine.conditionOf(division));
     }
 
     /**

@@ -90,6 +90,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         boolean isFitToLead();
 
+        LogPosition.Condition condition();
+
         boolean shouldExitIfRemoved();
 
         InboundReachability reachability();
@@ -128,6 +130,10 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public CommitNotificationPolicy urgency() {
         return urgency;
+    }
+
+    static LogPosition.Condition conditionOf(RaftServer.Division division) {
+        return ((MembershipStateMachine) division.getStateMachine()).callbacks.condition();
     }
 
     @Override

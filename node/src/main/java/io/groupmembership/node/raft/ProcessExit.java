@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.node.output.QueuedOutput;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,9 +48,9 @@ public interface ProcessExit {
     }
 
     private static void print(String message) {
+        QueuedOutput.STANDARD.drain();
         System.err.println("gm-node: " + message);
         System.err.flush();
-        System.out.flush();
     }
 
     /** Uses a new thread, because those of a pool may be stuck. */

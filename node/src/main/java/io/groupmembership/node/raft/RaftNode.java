@@ -9,20 +9,24 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
+import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.NodeSettings;
+import io.groupmembership.node.dns.RememberingResolver;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.RecoveryRecord;
 import io.groupmembership.node.identity.RetainedData;
 import io.groupmembership.node.identity.VolumeMetadata;
+import io.groupmembership.node.output.QueuedOutput;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.budget.StateBudget;
 import io.groupmembership.node.raft.commit.BatchSender;
 import io.groupmembership.node.raft.commit.GroupCommit;
 import io.groupmembership.node.raft.commit.GroupCommit.CommitStats;
 import io.groupmembership.node.raft.commit.ReadIndexRounds;
+import io.groupmembership.node.raft.progress.PeerConditions;
 import io.groupmembership.node.raft.progress.ProgressWatchdog;
 import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.ratis.ClientReconnector;
@@ -36,6 +40,7 @@ import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import io.groupmembership.node.raft.storage.RaftVolume;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.tls.ReloadingTls;
@@ -55,6 +60,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -115,6 +121,11 @@ public final class RaftNode implements Replica {
     private final SecurityWarnings warnings;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-retries").daemon().factory());
+
+    /** Runs the jobs that use the volume, so that a slow disk delays no retry. */
+    private final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("raft-checks").daemon().factory());
+
     private final ProgressWatchdog watchdog = new ProgressWatchdog();
     private final long leaderOrigin = new SecureRandom().nextLong();
     private final AtomicLong leaderBatches = new AtomicLong();
@@ -137,7 +148,8 @@ public final class RaftNode implements Replica {
             BatchSender sender,
             GroupCommit commit,
             LogPositionClient positions,
-            ReadIndexRounds reads) {}
+            ReadIndexRounds reads,
+            PeerConditions conditions) {}
 
     /** @param tls TLS for the connections to other nodes; plain text if empty */
     public RaftNode(NodeIdentity identity, NodeSettings settings, Optional<ReloadingTls> tls, ProcessExit processExit) {
@@ -261,19 +273,16 @@ public final class RaftNode implements Replica {
                 settings.queueCapacity(),
                 System::nanoTime);
         mailbox.connect(new PeerMessageSender(division, client, reconnector, mailbox::deliver));
-        running = new ServerParts(server, division, sender, commit, positions, reads);
-        watchdog.start(division, () -> LeadershipTransfer.stepDown(server, division));
-        var _ = scheduler.scheduleWithFixedDelay(
-                new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability),
-                0,
-                CapacityPoller.PERIOD.toMillis(),
-                TimeUnit.MILLISECONDS);
+        PeerConditions conditions = new PeerConditions(division, positions::request, reconnector);
+        running = new ServerParts(server, division, sender, commit, positions, reads, conditions);
+        watchdog.start(division, conditions, () -> LeadershipTransfer.stepDown(server, division));
+        PeriodicJobs.schedule(
+                checks,
+                Duration.ZERO,
+                CapacityPoller.PERIOD,
+                new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability));
         catchUp(commit);
-        var _ = scheduler.scheduleWithFixedDelay(
-                this::checkVolumeOrStop,
-                VolumeSupervisor.PERIOD_MILLIS,
-                VolumeSupervisor.PERIOD_MILLIS,
-                TimeUnit.MILLISECONDS);
+        PeriodicJobs.schedule(checks, Duration.ofMillis(VolumeSupervisor.PERIOD_MILLIS), this::checkVolumeOrStop);
     }
 
     /** Stops the node if its files are gone. Otherwise saves its progress, and checks who can read the volume. */
@@ -388,6 +397,12 @@ public final class RaftNode implements Replica {
             return watchdog.isFitToLead();
         }
 
+        @Override
+        public LogPosition.Condition condition() {
+            ServerParts parts = running;
+            return parts == null || !isFitToLead() ? LogPosition.Condition.BUSY : parts.conditions.own();
+        }
+
         /** A node that starts as a removed peer would exit at every start, before anybody could reset it. */
         @Override
         public boolean shouldExitIfRemoved() {
@@ -447,9 +462,11 @@ public final class RaftNode implements Replica {
         volumeSupervisor.saveWatermark(parts.division);
         close(parts);
         scheduler.shutdownNow();
+        checks.shutdownNow();
         try {
-            if (!scheduler.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a retry is still running");
+            if (!scheduler.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    || !checks.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("a retry or a check is still running");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -569,7 +586,12 @@ public final class RaftNode implements Replica {
                 settlingNodes,
                 budget.limits(),
                 formation.awaitedPeers(),
-                warnings.all());
+                Stream.of(
+                                RememberingResolver.warning().stream(),
+                                QueuedOutput.STANDARD.warning().stream(),
+                                warnings.all().stream())
+                        .flatMap(Function.identity())
+                        .toList());
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -25,7 +26,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
@@ -102,8 +102,7 @@ class KeyWatchers implements StateListener {
     void start(@Observes StartupEvent event) {
         replica.addListener(this);
         shutdown.onBegin(() -> run(() -> all().forEach(watcher -> end(watcher, Problems.shuttingDown()))));
-        var _ = thread.scheduleWithFixedDelay(
-                () -> runAndServe(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+        PeriodicJobs.schedule(thread, TICK, () -> runAndServe(this::tick));
     }
 
     // ---- from any thread

@@ -6,6 +6,7 @@ import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -13,7 +14,6 @@ import jakarta.enterprise.event.Observes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
@@ -53,9 +53,8 @@ class MajorityCheck implements StateListener {
 
     void start(@Observes StartupEvent event) {
         replica.addListener(this);
-        long millis = MajorityContact.CHECK_INTERVAL.toMillis();
         // a fixed rate would make up for the checks that a paused process has missed
-        var _ = thread.scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
+        PeriodicJobs.schedule(thread, MajorityContact.CHECK_INTERVAL, this::check);
     }
 
     boolean isCutOff() {
@@ -87,15 +86,11 @@ class MajorityCheck implements StateListener {
     // ---- on its own thread
 
     private void check() {
-        try {
-            switch (contact.check()) {
-                case NOTHING -> {}
-                case REQUEST_BARRIER -> requestBarrier();
-                case END_STREAMS -> endStreams();
-            }
-        } catch (RuntimeException e) {
-            // an exception would cancel all later checks
-            LOG.warn("can't check the contact with a majority", e);
+
+        switch (contact.check()) {
+            case NOTHING -> {}
+            case REQUEST_BARRIER -> requestBarrier();
+            case END_STREAMS -> endStreams();
         }
     }
 

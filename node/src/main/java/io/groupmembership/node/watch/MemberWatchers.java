@@ -10,12 +10,14 @@ import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.raft.replica.StateListener;
+import io.groupmembership.node.schedule.PeriodicJobs;
 import io.groupmembership.protocol.lease.OwnState;
 import io.quarkus.runtime.StartupEvent;
 import io.vertx.core.buffer.Buffer;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
@@ -102,7 +103,7 @@ class MemberWatchers implements StateListener {
         replica.addListener(this);
         shutdown.onBegin(() -> endAll(Problems.shuttingDown()));
         long nanos = OwnState.REPEAT_NANOS / TICKS;
-        var _ = thread.scheduleAtFixedRate(this::resendDue, nanos, nanos, TimeUnit.NANOSECONDS);
+        PeriodicJobs.schedule(thread, Duration.ofNanos(nanos), this::resendDue);
     }
 
     // ---- from any thread

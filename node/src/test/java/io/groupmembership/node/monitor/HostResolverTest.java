@@ -29,8 +29,8 @@ class HostResolverTest {
     }
 
     private InetAddress[] lookUp(String name) throws UnknownHostException {
-        lookups.incrementAndGet();
         List<InetAddress> addresses = dns;
+        lookups.incrementAndGet();
         if (addresses.isEmpty()) {
             throw new UnknownHostException(name);
         }
@@ -58,6 +58,22 @@ class HostResolverTest {
         assertThat(resolver.size()).isEqualTo(1);
         resolver.release(second);
         // Then
+        assertThat(resolver.size()).isZero();
+    }
+
+    @Test
+    void aHeldNameCanBeMonitoredWhileDnsIsDown() {
+        Runnable release = resolver.hold("web-0");
+        await().until(() -> lookups.get() == 1);
+        dns = List.of();
+
+        Host host = resolver.acquire("web-0", 0);
+        awaitAddress(host, OLD, 0);
+        resolver.release(host);
+        awaitAddress(resolver.acquire("web-0", 2 * SECOND), OLD, 2 * SECOND);
+
+        resolver.release(host);
+        release.run();
         assertThat(resolver.size()).isZero();
     }
 

@@ -11,6 +11,7 @@ import io.groupmembership.operator.cluster.plan.ClusterNames;
 import io.groupmembership.operator.cluster.plan.ClusterObservation;
 import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.NodeObservation;
+import io.groupmembership.protocol.api.RaftState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,15 @@ final class NodeStartupDiagnosis {
         }
         if (observed.node(nodeId).filter(NodeObservation::ready).isPresent()) {
             return Optional.empty();
+        }
+        Optional<RaftState> state = observed.node(nodeId).flatMap(NodeObservation::state);
+        if (state.isPresent()) {
+            // a node that answers has lost neither its machine nor its volume
+            return Optional.ofNullable(state.get().stall())
+                    .map(RaftState.Stall::reason)
+                    .or(() -> state.map(RaftState::warnings)
+                            .flatMap(all -> all.stream().findFirst()))
+                    .map(problem -> nodeId + ": " + problem);
         }
         return Optional.of(ordinal)
                 .filter(observed.volumes(VolumeState.UNBOUND)::contains)

@@ -5,6 +5,7 @@ import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.operator.schedule.PeriodicJobs;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -16,15 +17,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks pods after they or the views of their groups have changed. Everything that changes within
  * {@value #BATCH_MILLIS} ms is checked together. The checks run on one thread.
  */
 final class PodCheckQueue implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PodCheckQueue.class);
     private static final int BATCH_MILLIS = 50;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -68,7 +66,7 @@ final class PodCheckQueue implements AutoCloseable {
         pods.addListener(podListener);
         mirror.addViewListener(viewListener);
         pods.all().map(PodInfo::uid).forEach(changed::add);
-        var _ = executor.scheduleWithFixedDelay(this::checkBatch, BATCH_MILLIS, BATCH_MILLIS, TimeUnit.MILLISECONDS);
+        PeriodicJobs.schedule(executor, Duration.ofMillis(BATCH_MILLIS), this::checkBatch);
     }
 
     private void checkBatch() {
@@ -84,11 +82,8 @@ final class PodCheckQueue implements AutoCloseable {
             return;
         }
         due.forEach(changed::remove);
-        try {
-            check.accept(due);
-        } catch (RuntimeException e) {
-            LOG.warn("could not check the pods of {}", mirror.cluster(), e);
-        }
+
+        check.accept(due);
     }
 
     void checkAgain(Collection<UUID> uids, Duration delay) {

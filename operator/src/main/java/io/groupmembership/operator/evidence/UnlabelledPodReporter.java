@@ -8,13 +8,14 @@ import io.groupmembership.operator.informer.SlimInformer;
 import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.operator.schedule.PeriodicJobs;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,9 +58,8 @@ public final class UnlabelledPodReporter implements AutoCloseable {
     public void start() {
         pods.addListener(podListener);
         mirror.addViewListener(viewListener);
-        var _ = executor.scheduleWithFixedDelay(this::checkChangedGroups, 1, 1, TimeUnit.SECONDS);
-        var _ = executor.scheduleWithFixedDelay(
-                () -> changed.addAll(unsettled), RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
+        PeriodicJobs.schedule(executor, Duration.ofSeconds(1), this::checkChangedGroups);
+        PeriodicJobs.schedule(executor, Duration.ofSeconds(RETRY_SECONDS), () -> changed.addAll(unsettled));
     }
 
     private void checkChangedGroups() {

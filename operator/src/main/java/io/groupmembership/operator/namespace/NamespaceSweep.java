@@ -11,11 +11,13 @@ import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.injection.placement.AllowedNamespacesRule;
 import io.groupmembership.operator.injection.placement.PodNamespace;
 import io.groupmembership.operator.node.AnyNodeClient;
+import io.groupmembership.operator.schedule.PeriodicJobs;
 import io.groupmembership.protocol.api.NamespaceLimits;
 import io.groupmembership.protocol.api.Namespaces;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -76,7 +77,7 @@ public final class NamespaceSweep implements AutoCloseable {
     }
 
     public void start() {
-        var _ = thread.scheduleWithFixedDelay(this::sweep, 1, PERIOD_SECONDS, TimeUnit.SECONDS);
+        PeriodicJobs.schedule(thread, Duration.ofSeconds(1), Duration.ofSeconds(PERIOD_SECONDS), this::sweep);
     }
 
     public void update(GroupMembershipCluster later) {

@@ -110,6 +110,19 @@ class NodeStartupDiagnosisTest {
         assertThat(first(starting())).contains("machine lost of demo-0 is not responding");
     }
 
+    @Test
+    void nobodyIsToldToDeleteTheVolumeOfANodeThatAnswers() {
+        pods.put("demo-0", on("lost"));
+
+        assertThat(first(ObservationBuilder.wanting(3)
+                        .replicas(3)
+                        .foundedOn("0a")
+                        .configuration("1a", "0a", "1a", "2a")
+                        .running("0a", "1a", "2a")
+                        .unready(0)))
+                .isEmpty();
+    }
+
     private void warn(String object, String at, String message) {
         Event event =
                 new EventBuilder().withLastTimestamp(at).withMessage(message).build();

@@ -4,6 +4,7 @@ import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.check.CheckOptions.Target;
+import io.groupmembership.sidecar.cluster.HostNames;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.NodeTransport;
@@ -52,7 +53,10 @@ public interface Probe {
     static Probe tcp(HostPort place) {
         return timeout -> {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(place.host(), place.port()), (int) timeout.toMillis());
+                socket.connect(
+                        new InetSocketAddress(
+                                HostNames.addressesOf(place.host()).getFirst(), place.port()),
+                        (int) timeout.toMillis());
             }
         };
     }

@@ -1,8 +1,10 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.dns.RememberedName;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +19,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -44,7 +47,7 @@ public final class HttpCall implements Closeable {
     /** Resolves a name to addresses. */
     @FunctionalInterface
     interface Lookup {
-        InetAddress[] addressesOf(String host) throws UnknownHostException;
+        RememberedName.Answer resolve(String host, Duration timeout, boolean needsFresh) throws UnknownHostException;
     }
 
     private final ServerUrl node;
@@ -57,6 +60,9 @@ public final class HttpCall implements Closeable {
 
     /** Present if the connection can serve another request once the body has been read. */
     private Optional<KeepAliveConnection.Open> reusable = Optional.empty();
+
+    /** Present for a call to a GM node without TLS; see {@link #toCluster}. */
+    private Optional<AtomicReference<Optional<String>>> clusterHash = Optional.empty();
 
     private volatile boolean wasConnected;
     private boolean wasResent;
@@ -76,11 +82,14 @@ public final class HttpCall implements Closeable {
      * @param named the name that the server's certificate must have, with the port
      */
     public static HttpCall through(String host, HostPort named, NodeTransport transport) {
-        return new HttpCall(new ServerUrl(false, named), transport, _ -> InetAddress.getAllByName(host));
+        return new HttpCall(
+                new ServerUrl(false, named),
+                transport,
+                (_, timeout, needsFresh) -> HostNames.resolve(host, timeout, needsFresh));
     }
 
     HttpCall(ServerUrl node, NodeTransport transport) {
-        this(node, transport, InetAddress::getAllByName);
+        this(node, transport, HostNames::resolve);
     }
 
     HttpCall(ServerUrl node, NodeTransport transport, Lookup lookup) {
@@ -100,6 +109,16 @@ public final class HttpCall implements Closeable {
      */
     HttpCall reusing(KeepAliveConnection connection) {
         keepAlive = Optional.of(connection);
+        return this;
+    }
+
+    /**
+     * Makes this call check who is behind a remembered address, unless TLS does that.
+     *
+     * @param lastHash the {@link ClusterHeader#HASH} of the last successful call, which this call updates
+     */
+    HttpCall toCluster(AtomicReference<Optional<String>> lastHash) {
+        clusterHash = Optional.of(lastHash).filter(_ -> !transport.usesTls());
         return this;
     }
 
@@ -180,6 +199,9 @@ public final class HttpCall implements Closeable {
             throw transport.explained(e);
         }
         body = bodyOf(in);
+        if (status < 300) {
+            clusterHash.ifPresent(last -> last.set(header(ClusterHeader.HASH)));
+        }
         // after a refusal, a load balancer should choose a node again, unless the request has only come too early
         boolean staysOpen = (status < 300 || status == 425) && !"close".equalsIgnoreCase(headers.get("connection"));
         synchronized (this) {
@@ -189,8 +211,12 @@ public final class HttpCall implements Closeable {
 
     /** Tries all addresses, because a node may listen on only some of them. The order is random, to share the load. */
     private DeadlineSocket connect(Duration connectTimeout, long endNanos) throws IOException {
-        List<InetAddress> addresses =
-                Arrays.asList(lookup.addressesOf(node.place().host()));
+        Optional<String> expectedHash = clusterHash.flatMap(AtomicReference::get);
+        // without TLS, nothing can confirm a remembered address before the first response, or if the nodes are older
+        boolean needsFresh = clusterHash.isPresent() && expectedHash.isEmpty();
+        RememberedName.Answer answer =
+                lookup.resolve(node.place().host(), Duration.ofNanos(endNanos - System.nanoTime()), needsFresh);
+        List<InetAddress> addresses = new ArrayList<>(answer.addresses());
         Collections.shuffle(addresses, ThreadLocalRandom.current());
         IOException failure = new UnknownHostException(node.place().host());
         for (InetAddress address : addresses) {
@@ -199,12 +225,30 @@ public final class HttpCall implements Closeable {
             int connectMillis = (int) Math.min(connectTimeout.toMillis(), Math.max(1, next.remainingMillis()));
             try {
                 next.connect(new InetSocketAddress(address, node.place().port()), connectMillis);
+                if (answer.isRemembered() && expectedHash.isPresent()) {
+                    confirmCluster(next, expectedHash);
+                }
                 return next;
             } catch (IOException e) {
                 failure = e;
             }
         }
         throw failure;
+    }
+
+    /** Asks the server for its cluster, without credentials, on the connection that the request will use. */
+    private void confirmCluster(Socket connection, Optional<String> expectedHash) throws IOException {
+        String request = "GET " + node.path() + "/q/health/live HTTP/1.1\r\nHost: " + node.place() + "\r\n\r\n";
+        connection.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+        InputStream in = new BufferedInputStream(connection.getInputStream());
+        readHead(in);
+        if (!header(ClusterHeader.HASH).equals(expectedHash)) {
+            throw new IOException("DNS does not resolve this name, and the server at its last address, "
+                    + connection.getInetAddress().getHostAddress()
+                    + ", does not confirm that it belongs to this cluster");
+        }
+        body = bodyOf(in);
+        skipBody();
     }
 
     /** Replaces the socket, because one that failed to connect can't be used again. */

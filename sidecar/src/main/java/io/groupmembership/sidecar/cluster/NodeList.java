@@ -4,11 +4,11 @@ import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -22,6 +22,7 @@ public final class NodeList {
     private final NodeTransport transport;
     private final RandomGenerator random;
     private final KeepAliveConnection keepAlive = new KeepAliveConnection();
+    private final AtomicReference<Optional<String>> clusterHash = new AtomicReference<>(Optional.empty());
     private int current;
     private volatile Supplier<Optional<HelloHint>> hint = Optional::empty;
     private volatile UnaryOperator<NodeRequest> signer = UnaryOperator.identity();
@@ -41,13 +42,17 @@ public final class NodeList {
 
     /** Creates a call to a node. */
     public HttpCall call(ServerUrl node) {
-        return new HttpCall(node, transport, InetAddress::getAllByName, signer);
+        return call(node, transport);
+    }
+
+    private HttpCall call(ServerUrl node, NodeTransport chosen) {
+        nodes.forEach(any -> HostNames.prefetch(any.place().host()));
+        return new HttpCall(node, chosen, HostNames::resolve, signer).toCluster(clusterHash);
     }
 
     /** Creates a call that shares a connection with those before and after it. Its request may arrive twice. */
     public HttpCall idempotentCall(ServerUrl node) {
-        return new HttpCall(node, hint.get().map(transport::with).orElse(transport), InetAddress::getAllByName, signer)
-                .reusing(keepAlive);
+        return call(node, hint.get().map(transport::with).orElse(transport)).reusing(keepAlive);
     }
 
     /** Sets the source of the hint that tells a busy node whether an {@link #idempotentCall} can wait. */

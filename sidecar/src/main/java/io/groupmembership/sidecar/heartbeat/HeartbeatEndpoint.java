@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.heartbeat;
 
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.sidecar.cluster.HostNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +40,7 @@ public record HeartbeatEndpoint(InetSocketAddress bind, String host, int port) {
             String host = host(heartbeatAddress.or(() -> application), nodes);
             return new HeartbeatEndpoint(local(new HostPort(host, port)), host, port);
         }
-        InetAddress address = InetAddress.getByName(listen.get().host());
+        InetAddress address = HostNames.addressesOf(listen.get().host()).getFirst();
         Optional<HostPort> given = heartbeatAddress.or(() -> address.isAnyLocalAddress() ? application : listen);
         return new HeartbeatEndpoint(new InetSocketAddress(address, listen.get().port()), host(given, nodes), port);
     }
@@ -53,7 +54,7 @@ public record HeartbeatEndpoint(InetSocketAddress bind, String host, int port) {
     public static boolean areRemote(List<HostPort> nodes) {
         for (HostPort node : nodes) {
             try {
-                for (InetAddress address : InetAddress.getAllByName(node.host())) {
+                for (InetAddress address : HostNames.addressesOf(node.host())) {
                     if (isLocal(address)) {
                         return false;
                     }
@@ -70,7 +71,7 @@ public record HeartbeatEndpoint(InetSocketAddress bind, String host, int port) {
     }
 
     private static InetSocketAddress local(HostPort place) throws IOException {
-        InetAddress address = InetAddress.getByName(place.host());
+        InetAddress address = HostNames.addressesOf(place.host()).getFirst();
         boolean sameForNodes = address.isLoopbackAddress() ? place.isLoopback() : isLocal(address);
         return sameForNodes ? new InetSocketAddress(address, place.port()) : new InetSocketAddress(place.port());
     }
@@ -106,7 +107,8 @@ public record HeartbeatEndpoint(InetSocketAddress bind, String host, int port) {
     /** The local address from which datagrams to the node would be sent. Sends nothing. */
     private static InetAddress addressToward(HostPort node) throws IOException {
         try (DatagramChannel probe = DatagramChannel.open()) {
-            probe.connect(new InetSocketAddress(InetAddress.getByName(node.host()), node.port()));
+            probe.connect(
+                    new InetSocketAddress(HostNames.addressesOf(node.host()).getFirst(), node.port()));
             return ((InetSocketAddress) probe.getLocalAddress()).getAddress();
         }
     }

@@ -7,7 +7,7 @@ import java.util.Deque;
 
 /**
  * Writes lines of output in order, on a separate thread, because a slow reader must not delay heartbeats, which would
- * end the membership. If too many lines are waiting, the oldest are dropped.
+ * end the membership. If too many lines are waiting, the oldest are dropped, and a line says how many.
  */
 public final class AsyncLineWriter {
     /** How long it is worth waiting for a slow reader. */
@@ -18,6 +18,7 @@ public final class AsyncLineWriter {
     private final PrintStream out;
     private final Deque<String> waiting = new ArrayDeque<>();
     private boolean writing;
+    private long dropped;
 
     public AsyncLineWriter(PrintStream out) {
         this.out = out;
@@ -28,6 +29,7 @@ public final class AsyncLineWriter {
     public synchronized void print(String line) {
         if (waiting.size() == MAX_WAITING) {
             waiting.remove();
+            dropped++;
         }
         waiting.add(line);
         notifyAll();
@@ -60,7 +62,9 @@ public final class AsyncLineWriter {
             wait();
         }
         writing = true;
-        return waiting.remove();
+        long lost = dropped;
+        dropped = 0;
+        return lost == 0 ? waiting.remove() : "gm join: the output was blocked, so " + lost + " lines were dropped";
     }
 
     private synchronized void written() {

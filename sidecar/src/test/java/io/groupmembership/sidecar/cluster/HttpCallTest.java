@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.dns.RememberedName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,6 +16,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -66,8 +68,10 @@ class HttpCallTest {
         // which of them is tried first is left to chance
         for (int i = 0; i < 10; i++) {
             Future<String> request = peerWrites("HTTP/1.1 204 No Content\r\n\r\n", false);
-            try (HttpCall call =
-                    new HttpCall(new ServerUrl(false, node), NodeTransport.PLAIN, host -> addresses.clone())) {
+            try (HttpCall call = new HttpCall(
+                    new ServerUrl(false, node),
+                    NodeTransport.PLAIN,
+                    (_, _, _) -> new RememberedName.Answer(List.of(addresses), false))) {
                 call.send(NodeRequest.get("/"), LONG, LONG);
                 assertThat(call.status()).isEqualTo(204);
             }

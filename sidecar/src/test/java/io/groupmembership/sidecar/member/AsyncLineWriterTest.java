@@ -27,6 +27,21 @@ class AsyncLineWriterTest {
     }
 
     @Test
+    void droppedLinesAreCounted() throws InterruptedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        AsyncLineWriter lines = new AsyncLineWriter(new PrintStream(out, true, StandardCharsets.UTF_8));
+        // this keeps the writer from taking any line
+        synchronized (lines) {
+            for (int i = 0; i < 1_007; i++) {
+                lines.print("line " + i);
+            }
+        }
+        lines.awaitWritten(Duration.ofSeconds(10));
+        assertThat(out.toString(StandardCharsets.UTF_8).lines())
+                .startsWith("gm join: the output was blocked, so 7 lines were dropped", "line 7");
+    }
+
+    @Test
     void aReaderThatStandsStillHoldsNobodyUp() throws IOException, InterruptedException {
         try (PipedInputStream unread = new PipedInputStream(16);
                 PipedOutputStream pipe = new PipedOutputStream(unread)) {

@@ -20,6 +20,7 @@ import java.util.OptionalInt;
  * @param formats the format levels that the node accepts
  * @param capacity the largest state that the node can hold; empty from nodes of fcad2efe and older
  * @param isElecting whether the node knows no leader; false from nodes of 0.3.0 and older
+ * @param condition what keeps the node from working with its leader; always busy from nodes of 0.4.0 and older
  */
 public record LogPosition(
         List<String> voters,
@@ -27,7 +28,17 @@ public record LogPosition(
         long commitIndex,
         FormatSupport formats,
         Optional<StateSize> capacity,
-        boolean isElecting) {
+        boolean isElecting,
+        Condition condition) {
+    /** Tells a leader whether a follower is the reason for a lack of progress. The order is part of the format. */
+    public enum Condition {
+        /** The node is receiving or storing entries, or it is slow or stuck. */
+        BUSY,
+        IDLE,
+        /** The node is idle, but the leader does not answer its requests. */
+        UNANSWERED
+    }
+
     public static final long NOT_LEADING = -1;
 
     private static final int VERSION = 1;
@@ -37,7 +48,14 @@ public record LogPosition(
 
     /** Creates the position of a node of this release that does not hold the format level. */
     public LogPosition(List<String> voters, long term, long commitIndex) {
-        this(voters, term, commitIndex, FormatSupport.ofThisRelease(OptionalInt.empty()), Optional.empty(), false);
+        this(
+                voters,
+                term,
+                commitIndex,
+                FormatSupport.ofThisRelease(OptionalInt.empty()),
+                Optional.empty(),
+                false,
+                Condition.BUSY);
     }
 
     public byte[] encode() {
@@ -47,8 +65,10 @@ public record LogPosition(
         // nodes that know only level 2 read this, and nothing after it
         out.putBoolean(formats.allows(FormatLevel.LEVEL_2));
         out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).putBoolean(formats.addsPeer());
-        capacity.ifPresent(room ->
-                out.putLong(room.memoryBytes()).putLong(room.diskBytes()).putBoolean(isElecting));
+        capacity.ifPresent(room -> out.putLong(room.memoryBytes())
+                .putLong(room.diskBytes())
+                .putBoolean(isElecting)
+                .putSize(condition.ordinal()));
         return out.toByteArray();
     }
 
@@ -69,8 +89,10 @@ public record LogPosition(
         FormatSupport formats = readFormats(in);
         Optional<StateSize> capacity =
                 in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));
-        return new LogPosition(
-                List.copyOf(voters), term, commitIndex, formats, capacity, !in.atEnd() && in.getBoolean());
+        boolean isElecting = !in.atEnd() && in.getBoolean();
+        Condition condition =
+                in.atEnd() ? Condition.BUSY : Condition.values()[in.getSize(Condition.values().length - 1)];
+        return new LogPosition(List.copyOf(voters), term, commitIndex, formats, capacity, isElecting, condition);
     }
 
     private static FormatSupport readFormats(WireReader in) {

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -553,6 +554,10 @@ public final class MembershipState {
                 }
             });
         }
+    }
+
+    public void forEachMember(Consumer<Member> visitor) {
+        tables.groups().all().forEach(group -> group.members().forEach(visitor));
     }
 
     /** Returns the level of the formats in this cluster's log, which proves that all its nodes know that level. */

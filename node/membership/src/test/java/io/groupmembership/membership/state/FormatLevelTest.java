@@ -130,7 +130,14 @@ class FormatLevelTest {
 
     private static String position(OptionalInt heldAt) {
         return HexFormat.of()
-                .formatHex(new LogPosition(List.of(), 4, 17, new FormatSupport(3, heldAt), Optional.empty(), false)
+                .formatHex(new LogPosition(
+                                List.of(),
+                                4,
+                                17,
+                                new FormatSupport(3, heldAt),
+                                Optional.empty(),
+                                false,
+                                LogPosition.Condition.BUSY)
                         .encode());
     }
 }

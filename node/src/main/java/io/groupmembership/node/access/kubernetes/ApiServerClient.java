@@ -3,6 +3,7 @@ package io.groupmembership.node.access.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
+import io.groupmembership.node.dns.RememberingResolver;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -61,6 +62,7 @@ final class ApiServerClient {
 
     /** @throws PolicyException if the credentials can't be read */
     ApiServerClient(URI base, Path credentials, ApiServerTimeout timeout) {
+        RememberingResolver.remember(base.getHost());
         this.base = base;
         this.credentials = credentials;
         this.timeout = timeout.duration();
@@ -80,8 +82,9 @@ final class ApiServerClient {
                 .build();
     }
 
-    /** Reloads the credentials. Unreadable files change nothing. */
+    /** Reloads the credentials and the server's address. Unreadable files change nothing. */
     synchronized void refresh() {
+        RememberingResolver.remember(base.getHost());
         try {
             ServiceAccountFiles now = ServiceAccountFiles.read(credentials);
             Connection before = connection;

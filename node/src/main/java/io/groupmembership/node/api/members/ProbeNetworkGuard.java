@@ -26,8 +26,10 @@ class ProbeNetworkGuard {
     private static final int MAX_LOOKUPS = 32;
     private static final long TIMEOUT_SECONDS = 3;
 
-    private final Executor threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("gm-lookup-", 0).factory());
+    /** These are not virtual threads, because a lookup would block the carriers that elections need too. */
+    private final Executor threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("gm-lookup-", 0).factory());
+
     private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
     private final ProbeNetworks networks;
 

@@ -5,6 +5,7 @@ import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.node.access.TrustedProxies;
 import io.groupmembership.node.http.request.RequestId;
 import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.output.QueuedOutput;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.net.SocketAddress;
@@ -37,7 +38,7 @@ public class AccessAudit {
 
     public void logAllowed(RoutingContext http, Caller caller, ResourceAttributes wanted, String reason) {
         if (wanted.isWrite()) {
-            write(http, caller, wanted, "allow", reason);
+            QueuedOutput.audit(() -> write(http, caller, wanted, "allow", reason));
         }
     }
 

@@ -101,7 +101,10 @@ public final class RaftAdministrator implements RaftAdministration {
     private CompletableFuture<Void> checkNewPeers(RaftState current, List<RaftState.Peer> wanted) {
         List<RaftState.Peer> added =
                 wanted.stream().filter(peer -> !current.peers().contains(peer)).toList();
-        return CompletableFuture.runAsync(() -> new NewPeerCheck(raft).await(added), Thread::startVirtualThread);
+        // a DNS lookup would block the carrier of a virtual thread
+        return CompletableFuture.runAsync(
+                () -> new NewPeerCheck(raft).await(added),
+                Thread.ofPlatform().name("new-peer-check").daemon()::start);
     }
 
     /**

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls a node's progress, and carries out what {@link StallDetector} decides. It has a thread of its own, and needs
+ * Polls a node's progress, and carries out what {@link StallDetector} and {@link BlockedLeaderDetector} decide. It has a thread of its own, and needs
  * neither the disk nor the replicated state, because those may be what is stuck.
  */
 public final class ProgressWatchdog implements AutoCloseable {
@@ -24,9 +24,12 @@ public final class ProgressWatchdog implements AutoCloseable {
     private volatile Optional<RaftState.Stall> stall = Optional.empty();
     private long steppedDownInTerm = -1;
 
+    /** After it has stepped down, this node lets the others elect a leader, although its log may be the longest. */
+    private long abstainUntilNanos = System.nanoTime();
+
     /** @param stepDown ends this node's term as the leader; must return at once */
-    public void start(RaftServer.Division division, Runnable stepDown) {
-        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, stepDown));
+    public void start(RaftServer.Division division, PeerConditions conditions, Runnable stepDown) {
+        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, conditions, stepDown));
     }
 
     /** Records that a loop has run, and how soon it should run again. */
@@ -43,14 +46,14 @@ public final class ProgressWatchdog implements AutoCloseable {
         return stall;
     }
 
-    private void run(RaftServer.Division division, Runnable stepDown) {
+    private void run(RaftServer.Division division, PeerConditions conditions, Runnable stepDown) {
         StallDetector stalls = new StallDetector(System.nanoTime());
         CpuStarvation starvation = new CpuStarvation(CpuWaitTime::waitedNanos, System.nanoTime());
         try {
             while (!closed) {
                 stretchTimeouts(division, starvation.onWakeUp(System.nanoTime()));
                 try {
-                    check(division, stalls, stepDown);
+                    check(division, conditions, stalls, stepDown);
                     starvation.onCommitIndex(division.getRaftLog().getLastCommittedIndex(), System.nanoTime());
                 } catch (IllegalStateException e) {
                     LOG.debug("the log is closed", e);
@@ -62,7 +65,8 @@ public final class ProgressWatchdog implements AutoCloseable {
         }
     }
 
-    private void check(RaftServer.Division division, StallDetector stalls, Runnable stepDown) {
+    private void check(
+            RaftServer.Division division, PeerConditions conditions, StallDetector stalls, Runnable stepDown) {
         RaftLog log = division.getRaftLog();
         long last = log.getNextIndex() - 1;
         long flushed = log.getFlushIndex();
@@ -75,31 +79,34 @@ public final class ProgressWatchdog implements AutoCloseable {
         stalls.recordProgress(Subsystem.STATE_MACHINE, applied, committed > applied);
         dueNanos.forEach((loop, due) -> stalls.recordProgress(loop, due, nowNanos - due > 0));
         stalls.recordLeader(division.getInfo().getLeaderId() != null);
-        fitToLead = stalls.unfitSubsystem().isEmpty();
+        fitToLead = stalls.unfitSubsystem().isEmpty() && nowNanos - abstainUntilNanos >= 0;
         report(stalls.reportableStall());
 
         long term = division.getInfo().getCurrentTerm();
         long[] matchIndices = division.getInfo().getFollowerMatchIndices();
         if (matchIndices == null) {
             stalls.resetFollowerTiming();
-        } else if (stalls.checkStepDown(
-                        last,
-                        matchIndices,
-                        division.getRaftConf().getCurrentPeers().size())
-                && term != steppedDownInTerm) {
+            return;
+        }
+        Optional<String> reason = conditions.check(stalls, nowNanos);
+        if (stalls.checkStepDown(
+                last, matchIndices, division.getRaftConf().getCurrentPeers().size())) {
+            reason = stalls.unfitSubsystem()
+                    .map(Subsystem::reason)
+                    .or(() -> Optional.of("its disk is much slower than those of the other nodes"));
+        }
+        if (reason.isPresent() && term != steppedDownInTerm) {
             steppedDownInTerm = term;
+            abstainUntilNanos = nowNanos + StallDetector.LAST_RESORT_AFTER.toNanos();
             stepDown.run();
-            warn("this node gives up the lead: "
-                    + stalls.unfitSubsystem()
-                            .map(Subsystem::reason)
-                            .orElse("its disk is much slower than those of the other nodes"));
+            LOG.warn("this node gives up the lead: {}", reason.get());
         }
     }
 
     private void stretchTimeouts(RaftServer.Division division, int factor) {
         if (factor != ElectionTimeout.factor(division)) {
             ElectionTimeout.setFactor(division, factor);
-            warn(
+            LOG.warn(
                     factor == 1
                             ? "this node has enough processor time again"
                             : "this node lacks processor time, so it waits up to " + factor
@@ -111,14 +118,9 @@ public final class ProgressWatchdog implements AutoCloseable {
         Optional<RaftState.Stall> before = stall;
         stall = now;
         if (!now.map(RaftState.Stall::part).equals(before.map(RaftState.Stall::part))) {
-            warn(now.map(found -> "this node makes no progress: " + found.reason())
+            LOG.warn(now.map(found -> "this node makes no progress: " + found.reason())
                     .orElse("this node makes progress again"));
         }
-    }
-
-    /** Logs on another thread, because the log file may be on the stalled disk. */
-    private static void warn(String line) {
-        Thread.ofPlatform().name("watchdog-log").daemon().start(() -> LOG.warn(line));
     }
 
     @Override

@@ -153,7 +153,12 @@ final class StallDetector {
                         subsystem.reason()));
     }
 
-    private long stalledNanos(Subsystem subsystem) {
+    /** Returns the time since the previous check, without pauses of the process. */
+    long stepNanos() {
+        return stepNanos;
+    }
+
+    long stalledNanos(Subsystem subsystem) {
         Counter counter = counters.get(subsystem);
         return counter == null ? 0 : counter.stalledNanos;
     }

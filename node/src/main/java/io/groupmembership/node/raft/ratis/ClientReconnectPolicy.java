@@ -34,6 +34,11 @@ final class ClientReconnectPolicy {
         answeredNanos = nowNanos;
     }
 
+    /** Whether the connection was replaced recently, and nothing has been answered since. */
+    boolean isUnanswered(long nowNanos) {
+        return replaced && !answered && nowNanos - openedNanos < 2 * FIRST_ANSWER_NANOS;
+    }
+
     /** Returns whether to replace the connection after a request that was not answered in time. */
     boolean onTimeout(long sentNanos, long nowNanos) {
         boolean silent = answered ? answeredNanos - sentNanos < 0 : nowNanos - openedNanos >= FIRST_ANSWER_NANOS;

@@ -37,6 +37,12 @@ public final class ClientReconnector {
         }
     }
 
+    /** Whether the connection to a peer has failed, and no new one works yet. */
+    public synchronized boolean isUnanswered(RaftPeerId peer) {
+        ClientReconnectPolicy connection = connections.get(peer);
+        return connection != null && connection.isUnanswered(System.nanoTime());
+    }
+
     private synchronized boolean needsNewConnection(RaftPeerId peer, long sentNanos, Throwable cause) {
         ClientReconnectPolicy connection = connections.computeIfAbsent(peer, _ -> new ClientReconnectPolicy(sentNanos));
         long now = System.nanoTime();

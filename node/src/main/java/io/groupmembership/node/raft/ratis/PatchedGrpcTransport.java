@@ -32,13 +32,15 @@ public final class PatchedGrpcTransport implements RpcType {
     public RpcFactory newFactory(Parameters parameters) {
         RatisInternals.resolve();
         FlushBeforeReplyPatch replies = new FlushBeforeReplyPatch();
+        InboundTransfers transfers = new InboundTransfers();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // the pings free what a dead connection has left on the server
             NettyServerBuilder server =
                     builder.keepAliveTime(1, TimeUnit.MINUTES).callExecutor(GrpcCallExecutors.INSTANCE);
             return types.contains(GrpcServices.Type.SERVER)
                     ? LogPositionService.addTo(
-                            server.intercept(replies)
+                            server.addStreamTracerFactory(transfers)
+                                    .intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
                                     .intercept(new UnknownCandidatePatch(replies::server))
                                     .intercept(new StaleSnapshotPatch(replies::server))
@@ -50,22 +52,24 @@ public final class PatchedGrpcTransport implements RpcType {
                             replies::server)
                     : server;
         });
-        return new Factory(parameters, replies);
+        return new Factory(parameters, replies, transfers);
     }
 
     private static final class Factory extends GrpcFactory {
         private final FlushBeforeReplyPatch replies;
+        private final InboundTransfers transfers;
 
-        private Factory(Parameters parameters, FlushBeforeReplyPatch replies) {
+        private Factory(Parameters parameters, FlushBeforeReplyPatch replies, InboundTransfers transfers) {
             super(parameters);
             this.replies = replies;
+            this.transfers = transfers;
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
             replies.setServer(server);
             return new PatchedServerRpc(
-                    (GrpcServicesImpl) super.newRaftServerRpc(SameThreadRequests.of(server)), replies);
+                    (GrpcServicesImpl) super.newRaftServerRpc(SameThreadRequests.of(server)), replies, transfers);
         }
 
         @Override

@@ -32,10 +32,17 @@ public final class PatchedServerRpc implements GrpcServices {
     private final VoteReconnectPolicy votes = new VoteReconnectPolicy(VOTE_TIMEOUT);
     private final GrpcServicesImpl grpc;
     private final FlushBeforeReplyPatch replies;
+    private final InboundTransfers transfers;
 
-    PatchedServerRpc(GrpcServicesImpl grpc, FlushBeforeReplyPatch replies) {
+    PatchedServerRpc(GrpcServicesImpl grpc, FlushBeforeReplyPatch replies, InboundTransfers transfers) {
         this.grpc = grpc;
         this.replies = replies;
+        this.transfers = transfers;
+    }
+
+    /** Whether a part of a large message has arrived within the last second. */
+    public boolean isReceiving() {
+        return transfers.isActive();
     }
 
     /** Returns the wrapped service, which Ratis's own appenders need. */

@@ -22,8 +22,15 @@ final class StuckPeer implements AutoCloseable {
     private final Server server;
 
     StuckPeer(FormatSupport formats) throws IOException {
-        byte[] position =
-                new LogPosition(List.of(), 0, LogPosition.NOT_LEADING, formats, Optional.empty(), false).encode();
+        byte[] position = new LogPosition(
+                        List.of(),
+                        0,
+                        LogPosition.NOT_LEADING,
+                        formats,
+                        Optional.empty(),
+                        false,
+                        LogPosition.Condition.BUSY)
+                .encode();
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerServiceDefinition.builder(LogPositionService.POSITIONS.getServiceName())
                         .addMethod(

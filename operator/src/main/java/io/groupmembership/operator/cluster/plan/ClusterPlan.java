@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -301,16 +302,26 @@ public final class ClusterPlan {
                             + observed.names().name()
                             + " (docs/recovery.md, Forced recovery)"));
         }
-        List<String> missing = observed.configuration().stream()
-                .filter(peer ->
-                        observed.nodes().stream().noneMatch(node -> node.isPeer(peer.peerId()) && node.isActive()))
-                .map(peer -> ClusterNames.nodeId(peer.peerId()))
-                .toList();
         // a cluster that starts has lost nothing
         return Optional.of(new Wait(
                 observed.wasFormed() ? QUORUM_LOST : "NodesStarting",
-                observed.activeVoters() + " of " + peers + " nodes are active, but " + (peers / 2 + 1)
-                        + " are needed; missing: " + String.join(", ", missing)));
+                observed.activeVoters() + " of " + peers + " nodes are active, but " + (peers / 2 + 1) + " are needed"
+                        + listPeers("; missing: ", Optional::isEmpty)
+                        + listPeers(
+                                "; running without a leader: ",
+                                node -> node.isPresent() && !node.get().isActive())));
+    }
+
+    /** @param wanted gets the node that answers as a peer, if there is one */
+    private String listPeers(String label, Predicate<Optional<NodeObservation>> wanted) {
+        List<String> nodeIds = observed.configuration().stream()
+                .map(RaftState.Peer::peerId)
+                .filter(peerId -> wanted.test(observed.nodes().stream()
+                        .filter(node -> node.isPeer(peerId))
+                        .findFirst()))
+                .map(ClusterNames::nodeId)
+                .toList();
+        return nodeIds.isEmpty() ? "" : label + String.join(", ", nodeIds);
     }
 
     /** Withdraws the user's request to recover, which is no longer needed now that there is a majority. */

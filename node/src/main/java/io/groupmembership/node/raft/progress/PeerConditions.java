@@ -1,0 +1,98 @@
+package io.groupmembership.node.raft.progress;
+
+import io.groupmembership.membership.peers.LogPosition;
+import io.groupmembership.membership.peers.LogPosition.Condition;
+import io.groupmembership.node.raft.ratis.ClientReconnector;
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
+import io.groupmembership.node.raft.ratis.PatchedServerRpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** Reports this node's condition to its leader, and collects those of its followers for {@link BlockedLeaderDetector}. */
+public final class PeerConditions {
+    private final RaftServer.Division division;
+    private final BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions;
+    private final ClientReconnector reconnector;
+    private final Map<String, Condition> arrived = new ConcurrentHashMap<>();
+    private BlockedLeaderDetector detector = new BlockedLeaderDetector();
+    private long term = -1;
+    private long nextPollNanos = System.nanoTime();
+
+    /** @param positions asks a peer for its position, with a timeout */
+    public PeerConditions(
+            RaftServer.Division division,
+            BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions,
+            ClientReconnector reconnector) {
+        this.division = division;
+        this.positions = positions;
+        this.reconnector = reconnector;
+    }
+
+    /** Returns the condition of this node, provided that it is fit to lead. Thread-safe. */
+    public Condition own() {
+        RaftLog log = division.getRaftLog();
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        if (leader == null
+                || log.getFlushIndex() < log.getNextIndex() - 1
+                || ElectionTimeout.factor(division) > 1
+                || ((PatchedServerRpc) division.getRaftServer().getServerRpc()).isReceiving()) {
+            return Condition.BUSY;
+        }
+        return reconnector.isUnanswered(leader) ? Condition.UNANSWERED : Condition.IDLE;
+    }
+
+    /** Returns why this node, which leads, should step down. Only the watchdog's thread calls this. */
+    Optional<String> check(StallDetector stalls, long nowNanos) {
+        if (term != division.getInfo().getCurrentTerm()) {
+            term = division.getInfo().getCurrentTerm();
+            detector = new BlockedLeaderDetector();
+            arrived.clear();
+        }
+        Map<String, RaftPeer> voters = division.getRaftConf().getCurrentPeers().stream()
+                .collect(Collectors.toMap(peer -> peer.getId().toString(), peer -> peer));
+        List<String> answering = division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .filter(follower -> follower.getLastRpcElapsedTimeMs()
+                        < division.properties().maxRpcTimeoutMs())
+                .map(follower -> follower.getId().getId().toStringUtf8())
+                .filter(voters::containsKey)
+                .distinct()
+                .toList();
+        if (nowNanos - nextPollNanos >= 0) {
+            nextPollNanos = nowNanos + BlockedLeaderDetector.POLL_INTERVAL.toNanos();
+            answering.stream().map(voters::get).forEach(this::poll);
+        }
+        for (String follower : arrived.keySet()) {
+            detector.onReport(follower, Objects.requireNonNull(arrived.remove(follower)));
+        }
+        return detector.check(
+                stalls.stepNanos(),
+                stalls.stalledNanos(Subsystem.MAJORITY),
+                answering,
+                voters.size(),
+                ElectionTimeout.factor(division));
+    }
+
+    private void poll(RaftPeer peer) {
+        var _ = positions
+                .apply(peer, BlockedLeaderDetector.POLL_INTERVAL.multipliedBy(2))
+                .whenComplete((position, failure) -> {
+                    if (failure == null) {
+                        arrived.put(peer.getId().toString(), position.condition());
+                    } else if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
+                        arrived.put(peer.getId().toString(), Condition.BUSY); // the oldest nodes don't know the request
+                    }
+                });
+    }
+}

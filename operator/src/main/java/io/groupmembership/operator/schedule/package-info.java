@@ -1,0 +1,5 @@
+/** Runs periodic jobs. */
+@NullMarked
+package io.groupmembership.operator.schedule;
+
+import org.jspecify.annotations.NullMarked;
