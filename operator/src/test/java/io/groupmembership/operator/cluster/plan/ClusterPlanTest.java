@@ -529,7 +529,7 @@ class ClusterPlanTest {
                             .silent(2)
                             .next(),
                     "QuorumLost",
-                    "demo-0, demo-1, demo-2");
+                    "missing: demo-1, demo-2; running without a leader: demo-0");
         }
 
         @Test
