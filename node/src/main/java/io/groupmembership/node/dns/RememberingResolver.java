@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.annotation.Configuration;
 
 /**
  * Replaces Java's resolver, so that Ratis and the HTTP client reach the other nodes and the API server while DNS is
