@@ -2,7 +2,7 @@
 
 import { open } from './api.js';
 
-/** The node sends a comment every 15 seconds: a stream that is silent for longer is dead. */
+/** The node sends a comment at least every 15 seconds: a stream that is silent for longer is dead. */
 const SILENT_MILLIS = 35_000;
 
 /**

@@ -54,6 +54,7 @@ public final class FakeNode implements AutoCloseable {
 
     private volatile boolean streamed;
     private volatile boolean quiet;
+    private volatile Map<String, String> streamHeaders = Map.of();
     public final List<Seen> seen = new CopyOnWriteArrayList<>();
     private volatile Duration amendTime = Duration.ZERO;
     private volatile Answer view = Answer.of(200, "{}");
@@ -122,6 +123,12 @@ public final class FakeNode implements AutoCloseable {
     public void raw(String bytes) {
         quiet = true;
         events.add(bytes);
+    }
+
+    /** Later streams announce an idle timeout of one second, and then fall silent. */
+    public void silenceStreams() {
+        streamHeaders = Map.of("Gm-Idle-Timeout", "1");
+        quiet = true;
     }
 
     public void closeStream() {
@@ -250,6 +257,7 @@ public final class FakeNode implements AutoCloseable {
 
     private void stream(HttpExchange exchange, BlockingQueue<String> mine) throws IOException, InterruptedException {
         exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+        streamHeaders.forEach(exchange.getResponseHeaders()::set);
         exchange.sendResponseHeaders(200, 0);
         try (OutputStream out = exchange.getResponseBody()) {
             out.write(": hello\n\n".getBytes(StandardCharsets.UTF_8));

@@ -29,6 +29,9 @@ final class GroupCache implements GroupLookup.Source {
 
     private static final int MAX_ABSENT = 1_000;
 
+    /** Before it gets members that are older than this, a query waits this much longer: two nodes may be lost. */
+    private static final Duration FAILOVER_TIME = Duration.ofSeconds(2);
+
     private final GroupLookup.Source nodes;
     private final Duration readTimeout;
     private final Duration maxStaleness;
@@ -69,6 +72,7 @@ final class GroupCache implements GroupLookup.Source {
     public GroupLookup find(String namespace, String group) {
         Entry entry;
         CompletableFuture<Boolean> read;
+        Duration timeout;
         synchronized (this) {
             List<String> name = List.of(namespace, group);
             entry = entry(name);
@@ -76,8 +80,11 @@ final class GroupCache implements GroupLookup.Source {
                 startRead(name, entry);
             }
             read = entry.failing ? CompletableFuture.completedFuture(false) : entry.read.copy();
+            boolean isOld = entry.last instanceof GroupLookup.Found
+                    && clockNanos.getAsLong() - entry.readNanos > FAILOVER_TIME.toNanos();
+            timeout = isOld ? readTimeout.plus(FAILOVER_TIME) : readTimeout;
         }
-        boolean isFresh = read.completeOnTimeout(false, readTimeout.toNanos(), TimeUnit.NANOSECONDS)
+        boolean isFresh = read.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         return answer(entry, isFresh);
     }

@@ -4,12 +4,16 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
+import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.NodeAddresses;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.View;
+import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Reads views from the nodes. All reads share one client, so that a frozen node delays only the first. Thread-safe. */
@@ -17,22 +21,32 @@ final class ViewFetcher implements GroupLookup.Source {
     private static final Duration TIMEOUT_PER_NODE = Duration.ofSeconds(1);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
-    private final ApiClient client;
+    private final NodeAddresses addresses;
     private final Consumer<String> warnings;
+    private ApiClient client;
     private long nextWarningNanos = System.nanoTime();
 
     ViewFetcher(ServerOptions.Target target, Consumer<String> warnings) {
-        this.client = new ApiClient(
-                target.connector(),
-                target.servers(),
-                TIMEOUT_PER_NODE.multipliedBy(target.servers().size()));
+        this.addresses = new NodeAddresses(target.servers(), _ -> true);
+        this.client = newClient(target.connector(), target.servers());
         this.warnings = warnings;
+    }
+
+    private static ApiClient newClient(Connector connector, List<URI> nodes) {
+        return new ApiClient(connector, nodes, TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
+    }
+
+    private synchronized ApiClient updateClient(List<URI> nodes) {
+        if (!nodes.equals(client.servers())) {
+            client = newClient(client.connector(), nodes);
+        }
+        return client;
     }
 
     @Override
     public GroupLookup find(String namespace, String group) {
         try {
-            Answer answer = client.send(Request.get(ApiPath.group(namespace, group)));
+            Answer answer = updateClient(addresses.get()).send(Request.get(ApiPath.group(namespace, group)));
             if (answer.status() == 200) {
                 return new GroupLookup.Found(Endpoints.of(Json.read(answer.body(), View.class)));
             }

@@ -3,6 +3,7 @@ package io.groupmembership.cli.http;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.NodeAddresses;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.client.http.Transport;
 import io.groupmembership.protocol.HostPort;
@@ -192,19 +193,21 @@ public final class Connector implements Transport {
 
     /**
      * Connects to a server, but sends nothing yet. If its name has several addresses, all are tried: HttpURLConnection
-     * by itself tries only the first.
+     * by itself tries only the first. A URL of {@link NodeAddresses} may choose one.
      *
      * @param timeout shared by the addresses
      */
     public HttpURLConnection connect(URI server, String path, Duration timeout, Preparation preparation)
             throws IOException {
         HostPort hostPort = hostPort(server);
-        InetAddress[] addresses = lookup.addressesOf(hostPort.host());
+        String chosen = server.getFragment();
+        InetAddress[] addresses = lookup.addressesOf(chosen == null ? hostPort.host() : chosen);
         int millis = (int) Math.max(MIN_ATTEMPT_TIMEOUT.toMillis(), timeout.toMillis() / addresses.length);
         IOException failure = new UnknownHostException(hostPort.host());
         for (InetAddress address : addresses) {
-            HttpURLConnection connection =
-                    addresses.length == 1 ? open(server, path) : openAt(address, server, hostPort, path);
+            HttpURLConnection connection = chosen == null && addresses.length == 1
+                    ? open(server, path)
+                    : openAt(address, server, hostPort, path);
             connection.setConnectTimeout(millis);
             preparation.prepare(connection);
             try {

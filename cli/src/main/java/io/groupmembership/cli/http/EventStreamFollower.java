@@ -4,6 +4,7 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Failure;
+import io.groupmembership.client.http.NodeAddresses;
 import io.groupmembership.client.http.NodeStream;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.events.EventStream;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
 public final class EventStreamFollower {
     private final Connector connector;
     private final List<URI> servers;
+    private final NodeAddresses addresses;
     private final Duration outageTimeout;
     private final Consumer<String> warnings;
     private String lastEventId;
@@ -42,6 +44,7 @@ public final class EventStreamFollower {
             Consumer<String> warnings) {
         this.connector = connector;
         this.servers = List.copyOf(servers);
+        this.addresses = new NodeAddresses(servers, _ -> true);
         this.outageTimeout = outageTimeout;
         this.lastEventId = lastEventId;
         this.warnings = warnings;
@@ -59,7 +62,7 @@ public final class EventStreamFollower {
      */
     public void follow(Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
             throws InterruptedException {
-        NodeStream stream = new NodeStream(connector::open, () -> servers, request);
+        NodeStream stream = new NodeStream(new TimedStreamOpener(connector), addresses, request);
         stream.follow(new Reader(stream, olderNode, reader));
     }
 
@@ -131,7 +134,7 @@ public final class EventStreamFollower {
                     || failure.filter(one -> one.exitCode() == ExitCode.UNAVAILABLE)
                             .isPresent();
             boolean outage = System.nanoTime() - servedNanos > outageTimeout.toNanos();
-            if (++connections % servers.size() == 0 && (outage || !waits)) {
+            if (++connections % addresses.get().size() == 0 && (outage || !waits)) {
                 throw failure.orElseGet(() -> ApiErrors.noServer(servers));
             }
         }

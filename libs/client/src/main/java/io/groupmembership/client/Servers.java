@@ -2,6 +2,7 @@ package io.groupmembership.client;
 
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.HttpClientTransport;
+import io.groupmembership.client.http.NodeAddresses;
 import io.groupmembership.client.http.NodeCalls;
 import io.groupmembership.client.http.NodeStream;
 import io.groupmembership.client.http.Request;
@@ -14,15 +15,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
  * Whom a client asks, and how: the nodes, or an agent.
  *
- * @param lastStreamed the index of the node that has last accepted a stream; a new stream begins there
+ * @param lastStreamed the node that has last accepted a stream; a new stream begins there
  */
-record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, AtomicInteger lastStreamed) {
+record Servers(
+        List<URI> urls,
+        Supplier<List<URI>> addresses,
+        HttpClientTransport transport,
+        boolean isAgent,
+        AtomicReference<URI> lastStreamed) {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int MAX_ANSWER_BYTES = 1 << 30;
@@ -31,8 +37,9 @@ record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, A
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("nodes must not be empty");
         }
-        return new Servers(
-                List.copyOf(urls), new HttpClientTransport(http, token, MAX_ANSWER_BYTES), false, new AtomicInteger());
+        HttpClientTransport transport = new HttpClientTransport(http, token, MAX_ANSWER_BYTES);
+        NodeAddresses addresses = new NodeAddresses(urls, transport::isDirect);
+        return new Servers(List.copyOf(urls), addresses, transport, false, new AtomicReference<>(urls.get(0)));
     }
 
     static Servers plain(List<URI> urls) {
@@ -47,22 +54,26 @@ record Servers(List<URI> urls, HttpClientTransport transport, boolean isAgent, A
         URI url = URI.create(agent.getScheme() + "://" + agent.getRawAuthority());
         return new Servers(
                 List.of(url),
+                () -> List.of(url),
                 new HttpClientTransport(direct, Optional::empty, MAX_ANSWER_BYTES),
                 true,
-                new AtomicInteger());
+                new AtomicReference<>(url));
     }
 
     NodeCalls calls(Duration timeout) {
-        return new NodeCalls(transport, () -> urls, timeout, NodeCalls.Retry.UNTIL_LIMIT);
+        return new NodeCalls(transport, addresses, timeout, NodeCalls.Retry.UNTIL_LIMIT);
     }
 
     NodeStream stream(String path) {
-        List<URI> turn = new ArrayList<>(urls);
-        Collections.rotate(turn, -lastStreamed.get());
+        URI first = lastStreamed.get();
+        Supplier<List<URI>> inTurn = () -> {
+            List<URI> nodes = new ArrayList<>(addresses.get());
+            Collections.rotate(nodes, -Math.max(0, nodes.indexOf(first)));
+            return nodes;
+        };
         // an agent answers late while it passes over silent nodes itself
-        NodeStream.Opener opener =
-                isAgent ? transport::open : new StreamOpener(transport, node -> lastStreamed.set(urls.indexOf(node)));
-        return new NodeStream(opener, () -> turn, Request.get(path));
+        NodeStream.Opener opener = isAgent ? transport::open : new StreamOpener(transport, lastStreamed::set);
+        return new NodeStream(opener, inTurn, Request.get(path));
     }
 
     static String namespacePath(String namespace) {

@@ -17,7 +17,7 @@ final class StreamProblem {
 
     private final System.Logger log;
     private final String name;
-    private final int servers;
+    private final Servers servers;
 
     /** Why each server has failed since a stream last worked. */
     private final Map<URI, String> failures = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class StreamProblem {
     StreamProblem(System.Logger log, String name, Servers servers) {
         this.log = log;
         this.name = name;
-        this.servers = Set.copyOf(servers.urls()).size();
+        this.servers = servers;
     }
 
     Optional<String> get() {
@@ -63,7 +63,9 @@ final class StreamProblem {
             return;
         }
         failures.put(reason.server(), reason.message());
-        if (failures.size() < servers) {
+        Set<URI> addresses = Set.copyOf(servers.addresses().get());
+        failures.keySet().retainAll(addresses);
+        if (failures.size() < addresses.size()) {
             return;
         }
         String reasons = String.join("; ", failures.values());

@@ -35,6 +35,19 @@ class GroupWatchTest {
     }
 
     @Test
+    void aStreamThatIsSilentForItsAnnouncedTimeoutResumesAtTheNextNode() throws Exception {
+        try (ScriptedServer lost = ScriptedServer.of(exchange -> {
+                    exchange.getResponseHeaders().set("Gm-Idle-Timeout", "1");
+                    streaming(FIRST).handle(exchange);
+                });
+                ScriptedServer healthy = ScriptedServer.of(streaming(SECOND));
+                GroupWatch watch = watch(lost.url(), healthy.url())) {
+            await().atMost(TIMEOUT)
+                    .until(() -> watch.view().filter(view -> view.view() == 2).isPresent());
+        }
+    }
+
+    @Test
     void aListenerThatThrowsOrInterruptsStopsNothing() throws Exception {
         List<Long> views = new CopyOnWriteArrayList<>();
         AtomicBoolean hasSentHeaders = new AtomicBoolean();

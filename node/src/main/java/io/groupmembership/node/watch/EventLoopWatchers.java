@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
  * the loop. The loop is woken once, however many changes arrive while it is busy.
  */
 final class EventLoopWatchers {
+    private static final long KEEP_ALIVE_TICK_MILLIS = 250;
     private static final int FEED_CAPACITY = 512;
     private static final long FEED_BYTES = 1024 * 1024;
 
@@ -47,7 +49,6 @@ final class EventLoopWatchers {
     private final List<EncodedBody> held = new ArrayList<>();
 
     private boolean isDelivering;
-    private int keepAliveTick;
 
     EventLoopWatchers(
             Context context,
@@ -60,7 +61,7 @@ final class EventLoopWatchers {
         this.catchUps = catchUps;
         this.stats = stats;
         this.subscriptions = subscriptions;
-        context.runOnContext(started -> context.owner().setPeriodic(KeepAlive.TICK_MILLIS, timer -> keepAlive()));
+        context.runOnContext(started -> context.owner().setPeriodic(KEEP_ALIVE_TICK_MILLIS, timer -> keepAlive()));
     }
 
     WatchStats stats() {
@@ -173,12 +174,8 @@ final class EventLoopWatchers {
     }
 
     private void keepAlive() {
-        keepAliveTick++;
-        forEach(watcher -> {
-            if (KeepAlive.isTurnOf(watcher, keepAliveTick)) {
-                watcher.keepAlive();
-            }
-        });
+        long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        forEach(watcher -> watcher.keepAlive(nowMillis));
     }
 
     void endAll() {
@@ -191,21 +188,5 @@ final class EventLoopWatchers {
 
     private void forEach(Consumer<ViewWatcher> visitor) {
         watchers.values().stream().flatMap(Set::stream).toList().forEach(visitor);
-    }
-
-    /**
-     * Spreads keep-alive comments: each stream gets one every 15 seconds, and each second a fifteenth of the streams
-     * gets one.
-     */
-    static final class KeepAlive {
-        static final long TICK_MILLIS = 1_000;
-
-        private static final int TICKS = 15;
-
-        private KeepAlive() {}
-
-        static boolean isTurnOf(ViewWatcher watcher, int tick) {
-            return Math.floorMod(System.identityHashCode(watcher), TICKS) == Math.floorMod(tick, TICKS);
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.groupmembership.node.http.memory.SharedBuffers;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.watch.CatchUpFetcher.CatchUpResult;
+import io.groupmembership.protocol.IdleTimeoutHeader;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
@@ -28,6 +29,13 @@ import java.util.Optional;
 final class ViewWatcher {
     private static final Buffer GREETING = Buffer.buffer("retry: 1000\n\n");
     private static final Buffer KEEPALIVE = EventEncoder.comment("keepalive");
+    private static final long KEEP_ALIVE_MILLIS = 3_000;
+
+    /** By default, a lost machine's members stay for at least 10 s, so a client has time to find another node. */
+    private static final String IDLE_TIMEOUT_SECONDS = "8";
+
+    /** A slow fetch must not make clients reconnect, which adds load. If it hangs, they leave after about 45 s. */
+    private static final int MAX_KEEP_ALIVES_PER_FETCH = 12;
 
     private enum State {
         LIVE,
@@ -45,6 +53,8 @@ final class ViewWatcher {
     private long position;
     private long newest = ResumePositions.NONE;
     private boolean needsResync;
+    private long keepAlivePeriod;
+    private int keepAlivesDuringFetch;
 
     /**
      * @param stale whether the client asked for {@code consistency=stale}
@@ -90,6 +100,7 @@ final class ViewWatcher {
     private void fetch() {
         state = State.BEHIND;
         needsResync = false;
+        keepAlivesDuringFetch = 0;
         loop.fetch(this, position);
     }
 
@@ -130,7 +141,9 @@ final class ViewWatcher {
     }
 
     private void start() {
-        startEvents(http.response());
+        if (!http.response().headWritten()) {
+            startEvents(http.response().putHeader(IdleTimeoutHeader.NAME, IDLE_TIMEOUT_SECONDS));
+        }
     }
 
     /** Makes the response a stream of events, unless it is one already. */
@@ -201,9 +214,14 @@ final class ViewWatcher {
         }
     }
 
-    /** Writes a comment, so that neither side considers the connection dead. */
-    void keepAlive() {
-        if (state == State.LIVE) {
+    /** Writes one comment in each period. The periods of the watchers begin at different times, to spread the work. */
+    void keepAlive(long nowMillis) {
+        long period = Math.floorDiv(nowMillis + System.identityHashCode(this), KEEP_ALIVE_MILLIS);
+        if (period == keepAlivePeriod || !http.response().headWritten()) {
+            return;
+        }
+        keepAlivePeriod = period;
+        if (state == State.LIVE || (state == State.BEHIND && keepAlivesDuringFetch++ < MAX_KEEP_ALIVES_PER_FETCH)) {
             http.response().write(KEEPALIVE);
             checkFull();
         }

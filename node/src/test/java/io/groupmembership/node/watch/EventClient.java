@@ -59,6 +59,10 @@ final class EventClient implements AutoCloseable {
                     .orElse("");
         }
 
+        String header(String name) {
+            return Optional.ofNullable(response).orElseThrow().getHeader(name);
+        }
+
         List<String> ids() {
             return events.stream().map(Event::id).toList();
         }

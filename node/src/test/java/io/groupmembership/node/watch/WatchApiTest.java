@@ -20,6 +20,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,15 @@ class WatchApiTest {
     void everyWatcherIsForgotten() {
         client.close();
         await().until(() -> stats.watchers() == 0);
+    }
+
+    @Test
+    void aQuietStreamAnnouncesItsIdleTimeoutAndGetsComments() {
+        Stream stream = watch();
+
+        assertThat(stream.header("Gm-Idle-Timeout")).isEqualTo("8");
+        // the interval of older nodes would need 30 s
+        await().atMost(Duration.ofSeconds(29)).until(() -> stream.comments >= 3);
     }
 
     @Test

@@ -33,7 +33,6 @@ public final class LocalApi implements Closeable {
     static final int MAX_WATCHES = 16;
 
     static final Duration MAX_WATCH_TIME = Duration.ofHours(1);
-    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(45);
     private static final Pattern DRAINED = Pattern.compile("drained=(true|false)");
 
     private final HttpListener listener;
@@ -221,7 +220,7 @@ public final class LocalApi implements Closeable {
             forward(
                     cluster.map(id -> watch.with(ClusterHeader.NAME, id)).orElse(watch),
                     response,
-                    call -> relay(response, call));
+                    call -> ForwardingTimeouts.relay(call, nodes, () -> relay(response, call)));
         } finally {
             watches.release();
         }
@@ -243,7 +242,6 @@ public final class LocalApi implements Closeable {
 
     /** Forwards a node's stream, with the agent's own events in between. */
     private void relay(ResponseWriter response, HttpCall call) throws IOException {
-        call.setReadTimeout(SILENCE_TIMEOUT);
         if (call.status() != 200) {
             response.forward(call, "application/problem+json");
             return;

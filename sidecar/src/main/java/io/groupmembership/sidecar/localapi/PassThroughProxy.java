@@ -188,16 +188,17 @@ final class PassThroughProxy {
                 : new CompletableFuture<Boolean>()
                         .completeOnTimeout(true, CALL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         try (HttpCall call = sendWithPermit(request, passed, mayClose, response)) {
-            if (isStream) {
-                response.setTimeout(LocalApi.MAX_WATCH_TIME);
-                call.setReadTimeout(LocalApi.SILENCE_TIMEOUT);
-            }
             RESPONSE_HEADERS.forEach(name -> call.header(name).ifPresent(value -> response.with(name, value)));
             // a value may be a page, which must not run with this origin
             response.with("Gm-Namespace", own.namespace())
                     .with("X-Content-Type-Options", "nosniff")
-                    .with("Cache-Control", "no-store")
-                    .forward(call, "application/octet-stream");
+                    .with("Cache-Control", "no-store");
+            if (isStream) {
+                response.setTimeout(LocalApi.MAX_WATCH_TIME);
+                ForwardingTimeouts.relay(call, nodes, () -> response.forward(call, "application/octet-stream"));
+            } else {
+                response.forward(call, "application/octet-stream");
+            }
         } finally {
             mayClose.complete(true);
         }

@@ -141,6 +141,22 @@ class PassThroughProxyTest {
         assertThat(node.seen).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/watch", "/v1/groups/orders?watch=true"})
+    void aSilentStreamEndsAndTheNextOneUsesAnotherNode(String path) throws IOException {
+        try (FakeNode other = new FakeNode()) {
+            node.silenceStreams();
+            other.silenceStreams();
+            api = agent(true, node.address(), other.address());
+
+            assertThat(send(head("GET", path))).startsWith("HTTP/1.1 200");
+            assertThat(send(head("GET", path))).startsWith("HTTP/1.1 200");
+
+            assertThat(node.watchesSeen()).hasSize(1);
+            assertThat(other.watchesSeen()).hasSize(1);
+        }
+    }
+
     @Test
     void anAgentThatListensElsewherePassesNothing() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -27,6 +27,10 @@ public record Answer(URI server, int status, Map<String, List<String>> headers, 
 
     /** The first value of a header; ignores the case of the name. */
     public Optional<String> header(String name) {
+        return header(headers, name);
+    }
+
+    static Optional<String> header(Map<String, List<String>> headers, String name) {
         return headers.entrySet().stream()
                 .filter(header -> header.getKey() != null && header.getKey().equalsIgnoreCase(name))
                 .map(header -> header.getValue().get(0))

@@ -6,6 +6,8 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -14,15 +16,21 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 
 /** Sends requests with the JDK's {@link HttpClient}, which has the CAs to trust and the client certificate. */
 public final class HttpClientTransport implements Transport {
@@ -32,6 +40,7 @@ public final class HttpClientTransport implements Transport {
     private final HttpClient http;
     private final Supplier<Optional<String>> token;
     private final int maxBytes;
+    private final Map<String, HttpClient> clientsByName = new ConcurrentHashMap<>();
 
     /**
      * @param token asked for each request, and sent as a bearer token; may throw an {@link UncheckedIOException}
@@ -46,6 +55,26 @@ public final class HttpClientTransport implements Transport {
     /** The settings that every client for nodes needs. */
     public static HttpClient.Builder clientBuilder() {
         return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+    }
+
+    /** Whether requests to this server use no proxy. */
+    public boolean isDirect(URI server) {
+        ProxySelector proxies = http.proxy().orElseGet(ProxySelector::getDefault);
+        return proxies == null || proxies.select(server).stream().allMatch(proxy -> proxy.type() == Proxy.Type.DIRECT);
+    }
+
+    /** Creates the client for a name's other {@link NodeAddresses}. The JDK connects only to the first one. */
+    private HttpClient newClientFor(String name) {
+        SSLParameters parameters = http.sslParameters();
+        parameters.setServerNames(List.of(new SNIHostName(name.replaceFirst("\\.$", ""))));
+        HttpClient.Builder builder = clientBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .sslContext(NamedPeerContext.of(http.sslContext(), name))
+                .sslParameters(parameters);
+        http.connectTimeout().ifPresent(builder::connectTimeout);
+        http.executor().ifPresent(builder::executor);
+        http.authenticator().ifPresent(builder::authenticator);
+        return builder.build();
     }
 
     @Override
@@ -75,25 +104,31 @@ public final class HttpClientTransport implements Transport {
     /** @param abandoned ends the connection when it completes, whether or not the headers have arrived */
     public Opened open(URI server, Request request, Duration silenceTimeout, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
-        return exchange(server, request, silenceTimeout, new TimeoutBodyStream(silenceTimeout::toNanos), abandoned);
+        return openStream(silenceTimeout, server, request, silenceTimeout, abandoned);
     }
 
     /** Like {@link #open(URI, Request, Duration)}, with a separate timeout for the headers. */
     public Opened openWithin(Duration headerTimeout, URI server, Request request, Duration silenceTimeout)
             throws IOException, InterruptedException {
-        return exchange(
-                server,
-                request,
-                headerTimeout,
-                new TimeoutBodyStream(silenceTimeout::toNanos),
-                new CompletableFuture<>());
+        return openStream(headerTimeout, server, request, silenceTimeout, new CompletableFuture<>());
+    }
+
+    private Opened openStream(
+            Duration headerTimeout, URI server, Request request, Duration silenceTimeout, CompletionStage<?> abandoned)
+            throws IOException, InterruptedException {
+        AtomicLong idleNanos = new AtomicLong();
+        Opened opened = exchange(server, request, headerTimeout, new TimeoutBodyStream(idleNanos::get), abandoned);
+        idleNanos.set(opened.idleTimeout(silenceTimeout).toNanos());
+        return opened;
     }
 
     private Opened exchange(
             URI server, Request request, Duration timeout, TimeoutBodyStream body, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
+        boolean byAddress = server.getFragment() != null;
+        HttpClient client = byAddress ? clientsByName.computeIfAbsent(server.getHost(), this::newClientFor) : http;
         CompletableFuture<HttpResponse<InputStream>> asked =
-                http.sendAsync(buildRequest(server, request), head -> body);
+                client.sendAsync(buildRequest(server, request), head -> body);
         Runnable abandon = () -> {
             asked.cancel(true);
             body.close();
@@ -101,6 +136,11 @@ public final class HttpClientTransport implements Transport {
         var unused = abandoned.thenRun(abandon);
         try {
             HttpResponse<InputStream> response = asked.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            // the JDK puts the address into the Host header, so a reverse proxy may answer for its default host
+            if (byAddress && response.headers().firstValue("X-Request-Id").isEmpty()) {
+                abandon.run();
+                throw new IOException("the answer has no X-Request-Id, so it does not come from a GM node");
+            }
             return new Opened(response.statusCode(), response.headers().map(), body);
         } catch (ExecutionException e) {
             throw withExplanation(e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause()));
@@ -122,7 +162,7 @@ public final class HttpClientTransport implements Transport {
         byte[] body = request.body();
         // behind a proxy, the server's URL has a path
         HttpRequest.Builder built = HttpRequest.newBuilder(
-                        URI.create(server.toString().replaceFirst("/+$", "") + request.path()))
+                        URI.create(baseUrl(server).replaceFirst("/+$", "") + request.path()))
                 // with HTTP/2, closing a silent stream would keep its dead connection, and the next one would use it
                 .version(HttpClient.Version.HTTP_1_1);
         if (!request.method().equals("GET")) {
@@ -137,6 +177,15 @@ public final class HttpClientTransport implements Transport {
             throw new NotSentException(new IOException(e.getMessage(), e));
         }
         return built.build();
+    }
+
+    private static String baseUrl(URI server) {
+        String address = server.getFragment();
+        if (address == null) {
+            return server.toString();
+        }
+        return server.getScheme() + "://" + (address.contains(":") ? "[" + address + "]" : address)
+                + (server.getPort() < 0 ? "" : ":" + server.getPort()) + server.getRawPath();
     }
 
     /** Adds an explanation to a failure, because the JDK's exceptions often have no message. */

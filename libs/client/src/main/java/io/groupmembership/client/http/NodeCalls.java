@@ -139,7 +139,12 @@ public final class NodeCalls {
         return switch (retry) {
             case NEVER -> false;
             case WHILE_BUSY -> failures.stream().anyMatch(Failure.Refused.class::isInstance);
-            case UNTIL_LIMIT -> !failures.stream().allMatch(NodeCalls::isUntrusted);
+            // a node need not listen at the other addresses of its name
+            case UNTIL_LIMIT ->
+                !failures.stream()
+                        .filter(failure ->
+                                failure.server().getFragment() == null || !(failure instanceof Failure.Unreached))
+                        .allMatch(NodeCalls::isUntrusted);
         };
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * the last event. One thread follows; any thread may stop it.
  */
 public final class NodeStream {
-    /** The time for three of the comments with which nodes show that a stream is alive. */
+    /** The limit for a stream that announces no shorter one. Such a stream has a comment every 15 s. */
     public static final Duration SILENCE_LIMIT = Duration.ofSeconds(45);
 
     /** A stream that ends sooner counts as a failure, so that a faulty node is not asked without a pause. */

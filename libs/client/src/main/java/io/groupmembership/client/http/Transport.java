@@ -1,5 +1,6 @@
 package io.groupmembership.client.http;
 
+import io.groupmembership.protocol.IdleTimeoutHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,13 +20,18 @@ public interface Transport {
     /**
      * Waits only for the headers.
      *
-     * @param silenceTimeout for the headers, and then for each read of the body
+     * @param silenceTimeout for the headers, and then for each read of the body; see {@link Opened#idleTimeout}
      * @throws NotSentException if the server can't have received the request
      */
     Opened open(URI server, Request request, Duration silenceTimeout) throws IOException, InterruptedException;
 
     /** @param body closing it ends the connection */
-    record Opened(int status, Map<String, List<String>> headers, InputStream body) {}
+    record Opened(int status, Map<String, List<String>> headers, InputStream body) {
+        /** How long the stream may be silent: the time that it announces, or else {@code max}. */
+        public Duration idleTimeout(Duration max) {
+            return IdleTimeoutHeader.parse(Answer.header(headers, IdleTimeoutHeader.NAME), max);
+        }
+    }
 
     /** The request has not left this process. */
     final class NotSentException extends IOException {

@@ -121,7 +121,9 @@ public final class OpenApiCustomizer implements OASFilter {
                                 + " whole View that replaces what the client has, because the changes since"
                                 + " Last-Event-ID are no longer available. The id is the view number on a"
                                 + " group's stream, and the log index on the stream of all groups, where only"
-                                + " the last event of an index has one. A comment is sent every 15 seconds."));
+                                + " the last event of an index has one. A comment is sent every 3 seconds. The"
+                                + " response header Gm-Idle-Timeout says after how many seconds of silence to use"
+                                + " another node."));
         components.addSchema("ViewChange", viewChange());
     }
 

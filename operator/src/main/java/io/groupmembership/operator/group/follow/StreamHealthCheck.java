@@ -7,8 +7,8 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * Decides when to give up a stream that is still connected. Nodes write a comment every 15 s, but waiting for missing
- * comments takes too long: a machine may be lost together with its node and members, and their replacements must not
+ * Decides when to give up a stream that is still connected. Older nodes write a comment only every 15 s, and waiting for
+ * missing ones takes too long: a machine may be lost together with its node and members, and their replacements must not
  * wait. So the node also gets a request every 2 s that it answers only if it has a majority. A node that is gone,
  * hangs, or is cut off from the others is replaced within 8 s.
  */

@@ -76,6 +76,16 @@ final class ClusterFollowerTest {
     }
 
     @Test
+    void aStreamEndsAfterItsAnnouncedSilenceAlthoughItsNodeAnswers() {
+        two.announceIdleTimeout(1);
+        two.send(CapturedEvents.GREETING);
+        nodes.set(0, two.url());
+        one.end();
+
+        await().atMost(BEFORE_STREAM_TIMEOUT).until(() -> two.positions().size() > 1);
+    }
+
+    @Test
     void changesAreFollowedAsTheyCome() {
         one.send(CapturedEvents.GREETING + CapturedEvents.EMPTY_CLUSTER);
         await().until(follower::isConnected);

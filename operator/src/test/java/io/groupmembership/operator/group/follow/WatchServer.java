@@ -28,6 +28,7 @@ public final class WatchServer implements AutoCloseable {
     private final BlockingQueue<String> script = new LinkedBlockingQueue<>();
     private final List<Optional<String>> positions = new CopyOnWriteArrayList<>();
     private volatile int watchStatus = 200;
+    private volatile Optional<String> idleTimeout = Optional.empty();
     private volatile Optional<String> policy = Optional.empty();
     private volatile boolean answersQuestions = true;
     private volatile String view = "{\"members\":[]}";
@@ -65,6 +66,10 @@ public final class WatchServer implements AutoCloseable {
         watchStatus = status;
     }
 
+    void announceIdleTimeout(int seconds) {
+        idleTimeout = Optional.of(Integer.toString(seconds));
+    }
+
     void answerNoQuestions() {
         answersQuestions = false;
     }
@@ -82,6 +87,7 @@ public final class WatchServer implements AutoCloseable {
             return;
         }
         exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
+        idleTimeout.ifPresent(seconds -> exchange.getResponseHeaders().add("Gm-Idle-Timeout", seconds));
         exchange.sendResponseHeaders(200, 0);
         try (OutputStream out = exchange.getResponseBody()) {
             for (String text = script.take(); !text.equals(END); text = script.take()) {
