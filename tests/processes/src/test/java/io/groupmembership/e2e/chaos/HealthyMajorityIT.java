@@ -86,7 +86,7 @@ class HealthyMajorityIT {
     private static Workers workers;
 
     @AutoClose("shutdownNow")
-    private final ScheduledExecutorService background = Executors.newScheduledThreadPool(3);
+    private final ScheduledExecutorService background = Executors.newScheduledThreadPool(4);
 
     private final GapRecorder gaps = new GapRecorder(DEFAULT_POLICY, System::nanoTime);
     private final SoftAssertions softly = new SoftAssertions();
@@ -123,7 +123,7 @@ class HealthyMajorityIT {
         softly.assertAll();
     }
 
-    private static void inject(Row row, ChaosNode leader, ChaosNode follower) throws IOException, InterruptedException {
+    private void inject(Row row, ChaosNode leader, ChaosNode follower) throws IOException, InterruptedException {
         switch (row) {
             case HANGING_DNS -> {
                 rig.breakDns(NameServers.State.HANGING);
@@ -133,7 +133,11 @@ class HealthyMajorityIT {
                 rig.breakDns(NameServers.State.FIRST_LOST);
                 rig.loseMachine(leader);
             }
-            case LEADER_SIZE_LIMIT -> rig.network.limitPacketSize(leader.place);
+            case LEADER_SIZE_LIMIT -> {
+                rig.network.limitPacketSize(leader.place);
+                // a write that a follower forwards would never reach the leader's log
+                var _ = background.submit(() -> timeWrite(leader));
+            }
             case FOLLOWER_OUTPUT -> {
                 follower.blockOutput();
                 rig.loseMachine(leader);

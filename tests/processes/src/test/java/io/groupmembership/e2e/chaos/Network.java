@@ -129,23 +129,29 @@ final class Network implements StartedResources.Part {
     /** These places hear each other, but nobody else: no other place, no client and no name server. */
     void isolate(List<Integer> site) throws IOException, InterruptedException {
         dropAtBorder(site, "-j DROP");
+        String machine = here() + "," + String.join(",", nameServers());
+        for (int place : site) {
+            filter(place, "-I", "INPUT", "-s", machine, "-j", "DROP");
+            filter(place, "-I", "OUTPUT", "-d", machine, "-j", "DROP");
+        }
     }
 
-    /** Drops packets above 1,400 bytes to and from this place, and tells nobody, as a tunnel with a wrong MTU does. */
+    /**
+     * Silently drops packets above 1,400 bytes between this place and all others, as a tunnel with a wrong MTU does.
+     * Clients on this machine are exempt, so that a large write can get into the node's log.
+     */
     void limitPacketSize(int place) throws IOException, InterruptedException {
         dropAtBorder(List.of(place), "-m length --length 1401: -j DROP");
     }
 
-    /** The receiver drops a packet, so that the sender gets no error. But this machine's own filter is left alone. */
+    /** The receiver drops a packet, so that the sender gets no error. */
     private void dropAtBorder(List<Integer> site, String rule) throws IOException, InterruptedException {
-        String machine = here() + "," + String.join(",", nameServers());
         List<Integer> others = IntStream.rangeClosed(1, places)
                 .boxed()
                 .filter(place -> !site.contains(place))
                 .toList();
         for (int place : site) {
-            filter(place, ("-I INPUT -s " + addresses(others) + "," + machine + " " + rule).split(" "));
-            filter(place, ("-I OUTPUT -d " + machine + " " + rule).split(" "));
+            filter(place, ("-I INPUT -s " + addresses(others) + " " + rule).split(" "));
         }
         for (int place : others) {
             filter(place, ("-I INPUT -s " + addresses(site) + " " + rule).split(" "));
