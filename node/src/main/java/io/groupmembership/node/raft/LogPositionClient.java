@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.raft.ratis.LogPositionService;
@@ -42,6 +43,11 @@ public final class LogPositionClient implements AutoCloseable {
     private static final long SWEEP_MILLIS = 50;
     private static final long SILENCE_TIMEOUT_MILLIS = 2_000;
     private static final long RECONNECT_DELAY_MILLIS = 500;
+    private static final int PADDING_BYTES = 10_000;
+    private static final MethodDescriptor<byte[], byte[]> PADDING = LogPositionService.POSITIONS.toBuilder()
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("groupmembership.Peers/Padding")
+            .build();
 
     private final byte[] groupId;
     private final long silenceTimeoutNanos;
@@ -66,13 +72,26 @@ public final class LogPositionClient implements AutoCloseable {
 
     /** Requests a node's position. Fails if the node does not answer in time. */
     CompletableFuture<LogPosition> request(RaftPeer peer, Duration timeout) {
+        return streamTo(peer).request(timeout.toNanos());
+    }
+
+    /**
+     * Sends more bytes than any packet holds, so that later requests fail if the network drops large packets. The node
+     * discards them, because it does not know the method.
+     */
+    void sendPadding(RaftPeer peer) {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(silenceTimeoutNanos, TimeUnit.NANOSECONDS);
+        var _ = ClientCalls.futureUnaryCall(streamTo(peer).channel.newCall(PADDING, options), new byte[PADDING_BYTES]);
+    }
+
+    private PeerStream streamTo(RaftPeer peer) {
         PeerStream stream = streams.get(peer.getAddress());
         if (stream == null || stream.isReplaceable()) {
             stream = streams.compute(
                     peer.getAddress(),
                     (address, known) -> known == null || known.isReplaceable() ? new PeerStream(address) : known);
         }
-        return stream.request(timeout.toNanos());
+        return stream;
     }
 
     /**

@@ -20,6 +20,8 @@ import java.util.Optional;
  *       connection. It may still commit its own entries then, but none of theirs.
  *   <li>A follower that answers heartbeats, but for three seconds no question about its condition, counts as
  *       unanswered, because the same fault can block these questions.
+ *   <li>If one follower is unanswered, the fault may be at either end. So the questions to all followers are padded for
+ *       a while, which shows whether large packets reach the others.
  * </ol>
  */
 final class BlockedLeaderDetector {
@@ -37,9 +39,14 @@ final class BlockedLeaderDetector {
     private long ledNanos;
 
     private long unansweredNanos;
+    private long padUntilNanos;
 
     void onReport(String follower, Condition condition) {
         reports.put(follower, new Report(condition, ledNanos));
+    }
+
+    boolean needsPadding() {
+        return ledNanos < padUntilNanos;
     }
 
     /**
@@ -60,6 +67,9 @@ final class BlockedLeaderDetector {
                         ledNanos - report.atNanos > factor * REPORT_NANOS ? Condition.UNANSWERED : report.condition)
                 .filter(condition -> condition != Condition.BUSY)
                 .toList();
+        if (able.contains(Condition.UNANSWERED)) {
+            padUntilNanos = ledNanos + factor * UNANSWERED_NANOS;
+        }
         unansweredNanos =
                 Collections.frequency(able, Condition.UNANSWERED) > peers / 2 ? unansweredNanos + stepNanos : 0;
         if (able.size() > peers / 2 && Math.min(stalledNanos, ledNanos) >= factor * STALL_NANOS) {

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.progress;
 
+import java.util.function.Consumer;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.LogPosition.Condition;
 import io.groupmembership.node.raft.ratis.ClientReconnector;
@@ -24,19 +25,24 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 public final class PeerConditions {
     private final RaftServer.Division division;
     private final BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions;
+    private final Consumer<RaftPeer> padding;
     private final ClientReconnector reconnector;
     private final Map<String, Condition> arrived = new ConcurrentHashMap<>();
     private BlockedLeaderDetector detector = new BlockedLeaderDetector();
     private long term = -1;
     private long nextPollNanos = System.nanoTime();
 
-    /** @param positions asks a peer for its position, with a timeout */
+    /**
+     * @param positions asks a peer for its position, with a timeout
+     * @param padding sends large packets on the connection for that question
+     */
     public PeerConditions(
             RaftServer.Division division,
-            BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions,
+            BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions, Consumer<RaftPeer> padding,
             ClientReconnector reconnector) {
         this.division = division;
         this.positions = positions;
+        this.padding = padding;
         this.reconnector = reconnector;
     }
 
@@ -85,6 +91,9 @@ public final class PeerConditions {
     }
 
     private void poll(RaftPeer peer) {
+        if (detector.needsPadding()) {
+            padding.accept(peer);
+        }
         var _ = positions
                 .apply(peer, BlockedLeaderDetector.POLL_INTERVAL.multipliedBy(2))
                 .whenComplete((position, failure) -> {

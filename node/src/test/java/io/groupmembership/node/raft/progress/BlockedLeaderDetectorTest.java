@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs a leader for a minute of virtual time. A DOWN follower answers nothing, and a MUTE one only heartbeats. */
+/** Runs a leader for a minute of virtual time. A DOWN follower answers nothing, and a MUTE one only heartbeats. A SMALL one is idle, and gets no padded question. */
 class BlockedLeaderDetectorTest {
     private static final long STEP_NANOS = StallDetector.PERIOD.toNanos();
 
@@ -26,6 +26,8 @@ class BlockedLeaderDetectorTest {
             three of five can do better       | false | IDLE IDLE IDLE DOWN   | 1 | 2 s
             two of five can not               | false | IDLE IDLE BUSY DOWN   | 1 | never
             forwarded writes do not arrive    | true  | UNANSWERED UNANSWERED | 1 | 5 s
+            only small packets are needed     | true  | SMALL SMALL           | 1 | never
+            one forwarded write is large      | true  | UNANSWERED SMALL      | 1 | 8 s
             the link of one follower is bad   | true  | UNANSWERED IDLE       | 1 | never
             """)
     void aLeaderStepsDownOnlyIfTheOthersCanDoBetter(
@@ -44,8 +46,9 @@ class BlockedLeaderDetectorTest {
             for (int i = 0; i < followers.size(); i++) {
                 if (!followers.get(i).equals("DOWN")) {
                     answering.add("node-" + i);
-                    if (step % 10 == 1 && !followers.get(i).equals("MUTE")) {
-                        detector.onReport("node-" + i, Condition.valueOf(followers.get(i)));
+                    String state = followers.get(i).replace("SMALL", detector.needsPadding() ? "MUTE" : "IDLE");
+                    if (step % 10 == 1 && !state.equals("MUTE")) {
+                        detector.onReport("node-" + i, Condition.valueOf(state));
                     }
                 }
             }
