@@ -107,20 +107,17 @@ public final class Main {
      * Prints the failure, if any, and exits. As Quarkus' exit handler, it replaces Quarkus' report of a failed start.
      */
     private static void exit(int exitCode, @Nullable Throwable failure) {
+        if (failure == null) {
         QueuedOutput.STANDARD.drain();
         LOG_WRITTEN.release();
-        if (failure == null) {
             System.exit(exitCode);
             return;
         }
-        // standard error may be blocked too
-        haltIfShutdownHangs();
         Optional<String> configurationError = StartupErrors.configurationError(failure);
         if (configurationError.isEmpty()) {
-            failure.printStackTrace();
+            failure.printStackTrace(System.out);
         }
-        System.err.println("gm-node: " + configurationError.orElse("could not start: " + failure));
-        System.exit(configurationError.isPresent() ? ProcessExit.EXIT_CONFIGURATION : exitCode);
+        ProcessExit.HALT.exit(configurationError.isPresent() ? ProcessExit.EXIT_CONFIGURATION : exitCode, configurationError.orElse("could not start: " + failure));
     }
 
     /**

@@ -42,7 +42,6 @@ class ProblemMetrics implements MeterBinder {
     }
 
     private void refresh(MultiGauge ages) {
-
         ages.register(
                 problems.all().stream()
                         .limit(MAX_SERIES)

@@ -47,7 +47,6 @@ final class HostResolver implements Closeable {
         private @Nullable String problem;
         private int members;
         private int holders;
-        private long acquiredNanos;
         private boolean lookedUp;
         private long lookedUpNanos;
         private boolean inFlight;
@@ -65,14 +64,9 @@ final class HostResolver implements Closeable {
             return host;
         }
 
-        /**
-         * Returns the addresses in the order in which they were found; empty if none was ever found. Those of a name
-         * that was only held may be old, so a new lookup gets a moment to replace them.
-         */
+        /** Returns the addresses in the order in which they were found; empty if none was ever found. */
         List<InetAddress> addresses() {
-            return inFlight && System.nanoTime() - acquiredNanos < RememberedName.MAX_WAIT.toNanos()
-                    ? List.of()
-                    : addresses;
+            return addresses;
         }
 
         /** Returns why the last lookup failed; empty if it succeeded, or while the first one is in progress. */
@@ -111,9 +105,7 @@ final class HostResolver implements Closeable {
             return host;
         }
         Host host = names.computeIfAbsent(hostText, name -> new Host(name, false));
-        if (host.members++ == 0) {
-            host.acquiredNanos = System.nanoTime();
-        }
+        host.members++;
         refresh(host, nowNanos);
         return host;
     }

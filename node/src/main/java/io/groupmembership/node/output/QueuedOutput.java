@@ -1,5 +1,7 @@
 package io.groupmembership.node.output;
 
+import java.util.Queue;
+import java.util.ArrayDeque;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -35,7 +37,7 @@ public final class QueuedOutput extends OutputStream {
     private final int maxBytes;
     private final Consumer<String> warnings;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-    private List<byte[]> waiting = new ArrayList<>();
+    private final Queue<byte[]> waiting = new ArrayDeque<>();
 
     /** The bytes that are waiting or being written. */
     private long queuedBytes;
@@ -45,7 +47,7 @@ public final class QueuedOutput extends OutputStream {
     private long droppedOther;
 
     QueuedOutput(OutputStream out, int maxBytes, Consumer<String> warnings) {
-        this.out = new PrintStream(new BufferedOutputStream(out, BUFFER_BYTES), false, StandardCharsets.UTF_8);
+        this.out = new PrintStream(out, false, StandardCharsets.UTF_8);
         this.maxBytes = maxBytes;
         this.warnings = warnings;
         Thread.ofPlatform().name("output").daemon().start(this::writeAll);
@@ -92,10 +94,9 @@ public final class QueuedOutput extends OutputStream {
         long reportedOther = 0;
         try {
             while (true) {
-                List<byte[]> lines = takeWaiting();
-                lines.forEach(out::writeBytes);
-                out.flush();
-                onWritten(lines.stream().mapToLong(one -> one.length).sum());
+                byte[] lines = takeWaiting();
+                out.writeBytes(lines);
+                onWritten(lines.length);
                 long audit = droppedAudit() - reportedAudit;
                 long other = droppedOther() - reportedOther;
                 if (audit + other > 0 && hasRoom()) {
@@ -110,13 +111,15 @@ public final class QueuedOutput extends OutputStream {
         }
     }
 
-    private synchronized List<byte[]> takeWaiting() throws InterruptedException {
+    private synchronized byte[] takeWaiting() throws InterruptedException {
         while (waiting.isEmpty()) {
             wait();
         }
-        List<byte[]> lines = waiting;
-        waiting = new ArrayList<>();
-        return lines;
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        while (!waiting.isEmpty() && lines.size() < BUFFER_BYTES) {
+            lines.writeBytes(waiting.remove());
+        }
+        return lines.toByteArray();
     }
 
     private synchronized void onWritten(long bytes) {

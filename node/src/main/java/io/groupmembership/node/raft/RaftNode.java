@@ -400,7 +400,7 @@ public final class RaftNode implements Replica {
         @Override
         public LogPosition.Condition condition() {
             ServerParts parts = running;
-            return parts == null || !isFitToLead() ? LogPosition.Condition.BUSY : parts.conditions.own();
+            return parts == null ? LogPosition.Condition.BUSY : parts.conditions.own(isFitToLead());
         }
 
         /** A node that starts as a removed peer would exit at every start, before anybody could reset it. */

@@ -86,7 +86,6 @@ class MajorityCheck implements StateListener {
     // ---- on its own thread
 
     private void check() {
-
         switch (contact.check()) {
             case NOTHING -> {}
             case REQUEST_BARRIER -> requestBarrier();

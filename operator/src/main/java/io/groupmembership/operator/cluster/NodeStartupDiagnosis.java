@@ -55,10 +55,11 @@ final class NodeStartupDiagnosis {
         });
     }
 
-    /** Returns the explanation for the first node that has one. */
+    /** Returns the explanation for the first node that has one. Silent nodes come first, because the others may only miss them. */
     Optional<String> first(ClusterObserver.Snapshot snapshot) {
         return IntStream.range(0, snapshot.observation().statefulSetReplicas().orElse(0))
                 .boxed()
+                .sorted(Comparator.comparing(ordinal -> snapshot.observation().node(ordinal).flatMap(NodeObservation::state).isPresent()))
                 .flatMap(ordinal -> of(snapshot, ordinal).stream())
                 .findFirst();
     }

@@ -82,7 +82,6 @@ final class PodCheckQueue implements AutoCloseable {
             return;
         }
         due.forEach(changed::remove);
-
         check.accept(due);
     }
 

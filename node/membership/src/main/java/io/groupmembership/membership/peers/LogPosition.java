@@ -36,7 +36,9 @@ public record LogPosition(
         BUSY,
         IDLE,
         /** The node is idle, but the leader does not answer its requests. */
-        UNANSWERED
+        UNANSWERED,
+        /** The node has recently stepped down because it was blocked, so it can't do better. */
+        STEPPED_DOWN
     }
 
     public static final long NOT_LEADING = -1;

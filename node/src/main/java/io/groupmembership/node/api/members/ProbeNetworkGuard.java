@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Checks that nodes may connect to the joiners' heartbeat addresses. Names are resolved on separate threads, for at
- * most {@value #MAX_LOOKUPS} requests at a time. A name that does not resolve yet may join: its address is checked
+ * most {@value #MAX_LOOKUPS} requests at a time. A name that does not resolve in time may join: its address is checked
  * again at each heartbeat.
  */
 @Singleton
@@ -61,12 +61,7 @@ class ProbeNetworkGuard {
                     }
                 },
                 threads);
-        return checked.copy()
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof TimeoutException
-                                ? Problems.unavailable("a joiner's address could not be resolved in time")
-                                : failure));
+        return checked.copy().completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private void check(String host) {

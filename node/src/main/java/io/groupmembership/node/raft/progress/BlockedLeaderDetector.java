@@ -22,16 +22,23 @@ import java.util.Optional;
  *       unanswered, because the same fault can block these questions.
  *   <li>If one follower is unanswered, the fault may be at either end. So the questions to all followers are padded for
  *       a while, which shows whether large packets reach the others.
+ *   <li>A node that has stepped down does not count for a minute. So if all links are equally bad, its successor stays.
  * </ol>
  */
 final class BlockedLeaderDetector {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    static final Duration STEPPED_DOWN_TIME = Duration.ofMinutes(1);
 
     private static final long STALL_NANOS = StallDetector.UNFIT_AFTER.toNanos();
     private static final long UNANSWERED_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long REPORT_NANOS = Duration.ofSeconds(3).toNanos();
 
-    private record Report(Condition condition, long atNanos) {}
+    private record Report(Condition condition, long atNanos) {
+        Condition conditionAt(long nowNanos, int factor) {
+            long validNanos = condition == Condition.STEPPED_DOWN ? STEPPED_DOWN_TIME.toNanos() : factor * REPORT_NANOS;
+            return nowNanos - atNanos > validNanos ? Condition.UNANSWERED : condition;
+        }
+    }
 
     private final Map<String, Report> reports = new HashMap<>();
 
@@ -60,12 +67,11 @@ final class BlockedLeaderDetector {
      */
     Optional<String> check(long stepNanos, long stalledNanos, List<String> answering, int peers, int factor) {
         ledNanos += stepNanos;
-        reports.keySet().retainAll(answering);
+        reports.entrySet().removeIf(one -> !answering.contains(one.getKey()) && one.getValue().condition != Condition.STEPPED_DOWN);
         List<Condition> able = answering.stream()
                 .map(follower -> reports.computeIfAbsent(follower, _ -> new Report(Condition.BUSY, ledNanos)))
-                .map(report ->
-                        ledNanos - report.atNanos > factor * REPORT_NANOS ? Condition.UNANSWERED : report.condition)
-                .filter(condition -> condition != Condition.BUSY)
+                .map(report -> report.conditionAt(ledNanos, factor))
+                .filter(condition -> condition == Condition.IDLE || condition == Condition.UNANSWERED)
                 .toList();
         if (able.contains(Condition.UNANSWERED)) {
             padUntilNanos = ledNanos + factor * UNANSWERED_NANOS;

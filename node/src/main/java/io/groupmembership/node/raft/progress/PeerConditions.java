@@ -31,6 +31,7 @@ public final class PeerConditions {
     private BlockedLeaderDetector detector = new BlockedLeaderDetector();
     private long term = -1;
     private long nextPollNanos = System.nanoTime();
+    private volatile long steppedDownUntilNanos = System.nanoTime();
 
     /**
      * @param positions asks a peer for its position, with a timeout
@@ -46,17 +47,24 @@ public final class PeerConditions {
         this.reconnector = reconnector;
     }
 
-    /** Returns the condition of this node, provided that it is fit to lead. Thread-safe. */
-    public Condition own() {
+    /** Returns the condition of this node. Thread-safe. */
+    public Condition own(boolean isFitToLead) {
+        if (steppedDownUntilNanos - System.nanoTime() > 0) {
+            return Condition.STEPPED_DOWN;
+        }
         RaftLog log = division.getRaftLog();
         RaftPeerId leader = division.getInfo().getLeaderId();
-        if (leader == null
+        if (leader == null || !isFitToLead
                 || log.getFlushIndex() < log.getNextIndex() - 1
                 || ElectionTimeout.factor(division) > 1
-                || ((PatchedServerRpc) division.getRaftServer().getServerRpc()).isReceiving()) {
+                || isReceiving()) {
             return Condition.BUSY;
         }
         return reconnector.isUnanswered(leader) ? Condition.UNANSWERED : Condition.IDLE;
+    }
+
+    private boolean isReceiving() {
+        return ((PatchedServerRpc) division.getRaftServer().getServerRpc()).isReceiving();
     }
 
     /** Returns why this node, which leads, should step down. Only the watchdog's thread calls this. */
@@ -82,12 +90,14 @@ public final class PeerConditions {
         for (String follower : arrived.keySet()) {
             detector.onReport(follower, Objects.requireNonNull(arrived.remove(follower)));
         }
-        return detector.check(
+        Optional<String> reason = detector.check(
                 stalls.stepNanos(),
                 stalls.stalledNanos(Subsystem.MAJORITY),
                 answering,
                 voters.size(),
                 ElectionTimeout.factor(division));
+        reason.ifPresent(_ -> steppedDownUntilNanos = nowNanos + BlockedLeaderDetector.STEPPED_DOWN_TIME.toNanos());
+        return reason;
     }
 
     private void poll(RaftPeer peer) {
@@ -98,7 +108,9 @@ public final class PeerConditions {
                 .apply(peer, BlockedLeaderDetector.POLL_INTERVAL.multipliedBy(2))
                 .whenComplete((position, failure) -> {
                     if (failure == null) {
-                        arrived.put(peer.getId().toString(), position.condition());
+                        // a follower gets no answer either while its large write is still arriving
+boolean isUploading = position.condition() == Condition.UNANSWERED && isReceiving();
+arrived.put(peer.getId().toString(), isUploading ? Condition.IDLE : position.condition());
                     } else if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
                         arrived.put(peer.getId().toString(), Condition.BUSY); // the oldest nodes don't know the request
                     }

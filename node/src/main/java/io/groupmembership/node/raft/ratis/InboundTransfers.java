@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 
-/** Notices that a large entry or a snapshot is arriving, before Ratis sees the whole message. */
+/** Notices that a large entry, write or snapshot is arriving, before Ratis sees the whole message. */
 final class InboundTransfers extends ServerStreamTracer.Factory {
     /** A large message arrives in HTTP/2 frames of up to 16 KiB. Heartbeats are much smaller than this. */
     private static final int LARGE_BYTES = 4_096;

@@ -36,10 +36,10 @@ public final class PatchedGrpcTransport implements RpcType {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // the pings free what a dead connection has left on the server
             NettyServerBuilder server =
-                    builder.keepAliveTime(1, TimeUnit.MINUTES).callExecutor(GrpcCallExecutors.INSTANCE);
+                    builder.keepAliveTime(1, TimeUnit.MINUTES).callExecutor(GrpcCallExecutors.INSTANCE).addStreamTracerFactory(transfers);
             return types.contains(GrpcServices.Type.SERVER)
                     ? LogPositionService.addTo(
-                            server.addStreamTracerFactory(transfers)
+                            server
                                     .intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
                                     .intercept(new UnknownCandidatePatch(replies::server))

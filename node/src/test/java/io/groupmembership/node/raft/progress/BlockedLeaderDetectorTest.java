@@ -22,6 +22,7 @@ class BlockedLeaderDetectorTest {
             slow disks or large entries       | false | BUSY BUSY             | 1 | never
             one follower is slow              | false | IDLE BUSY             | 1 | never
             the others are no majority        | false | IDLE DOWN             | 1 | never
+            the last leader was no better     | false | IDLE STEPPED_DOWN     | 1 | never
             two nodes                         | false | IDLE                  | 1 | never
             three of five can do better       | false | IDLE IDLE IDLE DOWN   | 1 | 2 s
             two of five can not               | false | IDLE IDLE BUSY DOWN   | 1 | never
