@@ -108,8 +108,8 @@ public final class Main {
      */
     private static void exit(int exitCode, @Nullable Throwable failure) {
         if (failure == null) {
-        QueuedOutput.STANDARD.drain();
-        LOG_WRITTEN.release();
+            QueuedOutput.STANDARD.drain();
+            LOG_WRITTEN.release();
             System.exit(exitCode);
             return;
         }
@@ -117,7 +117,9 @@ public final class Main {
         if (configurationError.isEmpty()) {
             failure.printStackTrace(System.out);
         }
-        ProcessExit.HALT.exit(configurationError.isPresent() ? ProcessExit.EXIT_CONFIGURATION : exitCode, configurationError.orElse("could not start: " + failure));
+        ProcessExit.HALT.exit(
+                configurationError.isPresent() ? ProcessExit.EXIT_CONFIGURATION : exitCode,
+                configurationError.orElse("could not start: " + failure));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.groupmembership.node.dns;
 
-import org.springframework.context.annotation.Configuration;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.dns.RememberedName;
 import java.net.InetAddress;
@@ -73,8 +72,9 @@ public final class RememberingResolver extends InetAddressResolverProvider imple
                 .map(Map.Entry::getKey)
                 .sorted()
                 .reduce((one, other) -> one + ", " + other)
-                .map(hosts -> "DNS lookups of " + hosts + " fail or are slow: if these hosts run, check the name servers."
-                        + " Known addresses stay in use, but a node or agent that restarts needs DNS");
+                .map(hosts ->
+                        "DNS lookups of " + hosts + " fail or are slow: if these hosts run, check the name servers."
+                                + " Known addresses stay in use, but a node or agent that restarts needs DNS");
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.groupmembership.node.monitor;
 
-import io.groupmembership.protocol.dns.RememberedName;
 import java.io.Closeable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft;
 
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.raft.ratis.LogPositionService;
@@ -21,6 +20,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;

@@ -273,7 +273,8 @@ public final class RaftNode implements Replica {
                 settings.queueCapacity(),
                 System::nanoTime);
         mailbox.connect(new PeerMessageSender(division, client, reconnector, mailbox::deliver));
-        PeerConditions conditions = new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
+        PeerConditions conditions =
+                new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
         running = new ServerParts(server, division, sender, commit, positions, reads, conditions);
         watchdog.start(division, conditions, () -> LeadershipTransfer.stepDown(server, division));
         PeriodicJobs.schedule(

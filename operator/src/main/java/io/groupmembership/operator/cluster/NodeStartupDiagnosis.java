@@ -59,7 +59,10 @@ final class NodeStartupDiagnosis {
     Optional<String> first(ClusterObserver.Snapshot snapshot) {
         return IntStream.range(0, snapshot.observation().statefulSetReplicas().orElse(0))
                 .boxed()
-                .sorted(Comparator.comparing(ordinal -> snapshot.observation().node(ordinal).flatMap(NodeObservation::state).isPresent()))
+                .sorted(Comparator.comparing(ordinal -> snapshot.observation()
+                        .node(ordinal)
+                        .flatMap(NodeObservation::state)
+                        .isPresent()))
                 .flatMap(ordinal -> of(snapshot, ordinal).stream())
                 .findFirst();
     }

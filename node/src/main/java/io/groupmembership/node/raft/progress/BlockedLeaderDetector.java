@@ -67,7 +67,9 @@ final class BlockedLeaderDetector {
      */
     Optional<String> check(long stepNanos, long stalledNanos, List<String> answering, int peers, int factor) {
         ledNanos += stepNanos;
-        reports.entrySet().removeIf(one -> !answering.contains(one.getKey()) && one.getValue().condition != Condition.STEPPED_DOWN);
+        reports.entrySet()
+                .removeIf(
+                        one -> !answering.contains(one.getKey()) && one.getValue().condition != Condition.STEPPED_DOWN);
         List<Condition> able = answering.stream()
                 .map(follower -> reports.computeIfAbsent(follower, _ -> new Report(Condition.BUSY, ledNanos)))
                 .map(report -> report.conditionAt(ledNanos, factor))

@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft.progress;
 
-import java.util.function.Consumer;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.LogPosition.Condition;
 import io.groupmembership.node.raft.ratis.ClientReconnector;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -39,7 +39,8 @@ public final class PeerConditions {
      */
     public PeerConditions(
             RaftServer.Division division,
-            BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions, Consumer<RaftPeer> padding,
+            BiFunction<RaftPeer, Duration, CompletableFuture<LogPosition>> positions,
+            Consumer<RaftPeer> padding,
             ClientReconnector reconnector) {
         this.division = division;
         this.positions = positions;
@@ -54,7 +55,8 @@ public final class PeerConditions {
         }
         RaftLog log = division.getRaftLog();
         RaftPeerId leader = division.getInfo().getLeaderId();
-        if (leader == null || !isFitToLead
+        if (leader == null
+                || !isFitToLead
                 || log.getFlushIndex() < log.getNextIndex() - 1
                 || ElectionTimeout.factor(division) > 1
                 || isReceiving()) {
@@ -109,8 +111,8 @@ public final class PeerConditions {
                 .whenComplete((position, failure) -> {
                     if (failure == null) {
                         // a follower gets no answer either while its large write is still arriving
-boolean isUploading = position.condition() == Condition.UNANSWERED && isReceiving();
-arrived.put(peer.getId().toString(), isUploading ? Condition.IDLE : position.condition());
+                        boolean isUploading = position.condition() == Condition.UNANSWERED && isReceiving();
+                        arrived.put(peer.getId().toString(), isUploading ? Condition.IDLE : position.condition());
                     } else if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
                         arrived.put(peer.getId().toString(), Condition.BUSY); // the oldest nodes don't know the request
                     }

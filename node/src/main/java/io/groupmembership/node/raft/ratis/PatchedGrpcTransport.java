@@ -35,12 +35,12 @@ public final class PatchedGrpcTransport implements RpcType {
         InboundTransfers transfers = new InboundTransfers();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // the pings free what a dead connection has left on the server
-            NettyServerBuilder server =
-                    builder.keepAliveTime(1, TimeUnit.MINUTES).callExecutor(GrpcCallExecutors.INSTANCE).addStreamTracerFactory(transfers);
+            NettyServerBuilder server = builder.keepAliveTime(1, TimeUnit.MINUTES)
+                    .callExecutor(GrpcCallExecutors.INSTANCE)
+                    .addStreamTracerFactory(transfers);
             return types.contains(GrpcServices.Type.SERVER)
                     ? LogPositionService.addTo(
-                            server
-                                    .intercept(replies)
+                            server.intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
                                     .intercept(new UnknownCandidatePatch(replies::server))
                                     .intercept(new StaleSnapshotPatch(replies::server))

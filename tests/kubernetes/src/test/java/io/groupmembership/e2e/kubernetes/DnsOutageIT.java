@@ -1,12 +1,14 @@
 package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
+
 import io.groupmembership.testing.Needs;
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** CoreDNS hangs, while the default cluster serves a workload with a standby. */
 @Tag("long")
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
