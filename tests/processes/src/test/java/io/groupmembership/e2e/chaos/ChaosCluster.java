@@ -59,6 +59,7 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     private final Map<Integer, Boolean> wanted = new ConcurrentHashMap<>();
     private final Thread supervisor = Thread.ofVirtual().name("rig").unstarted(this::restartWhatEnded);
     private volatile boolean ended;
+    private long nextBlockedLeaderNanos = System.nanoTime();
 
     private ChaosCluster(
             Network network, Optional<NamedHosts> hosts, Path directory, AdjustableClocks clocks, Path delay) {
@@ -192,6 +193,15 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
             }
         }
         return true;
+    }
+
+    /** Returns true at most once in 75 s, because for a minute after a blocked leader has stepped down, the next stays. */
+    boolean mayBlockLeader() {
+        boolean isDue = System.nanoTime() - nextBlockedLeaderNanos >= 0;
+        if (isDue) {
+            nextBlockedLeaderNanos = System.nanoTime() + Duration.ofSeconds(75).toNanos();
+        }
+        return isDue;
     }
 
     // ---- life and death

@@ -265,7 +265,7 @@ enum Fault {
     SIZE_LIMIT {
         @Override
         String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
-            ChaosNode node = oneOrLeader(rig, random);
+            ChaosNode node = rig.awaitLeaderFirst().get(random.nextInt(3) > 0 && rig.mayBlockLeader() ? 0 : 1);
             rig.network.limitPacketSize(node.place);
             return node.nodeId;
         }

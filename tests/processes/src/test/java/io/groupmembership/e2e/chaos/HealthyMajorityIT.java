@@ -70,7 +70,9 @@ class HealthyMajorityIT {
         HANDOVER_WITHOUT_DNS(Outcome.MEMBERS_LEAVE),
         SITE_CUT_OFF(Outcome.MEMBERS_ARE_LOST),
         PARTIAL_PARTITION(Outcome.NOTHING_CHANGES),
-        FLAPPING_LINK(Outcome.NOBODY_STOPS);
+        FLAPPING_LINK(Outcome.NOBODY_STOPS),
+        /** The only large write never reaches the leader, which therefore still commits. */
+        FORWARDED_SIZE_LIMIT(Outcome.NOBODY_STOPS);
 
         final Outcome outcome;
 
@@ -138,6 +140,7 @@ class HealthyMajorityIT {
                 // a write that a follower forwards would never reach the leader's log
                 var _ = background.submit(() -> timeWrite(leader));
             }
+            case FORWARDED_SIZE_LIMIT -> rig.network.limitPacketSize(leader.place);
             case FOLLOWER_OUTPUT -> {
                 follower.blockOutput();
                 rig.loseMachine(leader);
