@@ -37,6 +37,9 @@ record Servers(
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("nodes must not be empty");
         }
+        if (urls.stream().anyMatch(url -> url.getFragment() != null)) {
+            throw new IllegalArgumentException("the URL of a node must not contain #");
+        }
         HttpClientTransport transport = new HttpClientTransport(http, token, MAX_ANSWER_BYTES);
         NodeAddresses addresses = new NodeAddresses(urls, transport::isDirect);
         return new Servers(List.copyOf(urls), addresses, transport, false, new AtomicReference<>(urls.get(0)));

@@ -40,9 +40,12 @@ final class StreamOpener implements NodeStream.Opener {
                 served.accept(node);
             }
             return opened;
-        } catch (HttpTimeoutException e) {
-            Duration doubled = timeout.multipliedBy(2);
-            timeouts.put(node, doubled.compareTo(silenceTimeout) < 0 ? doubled : silenceTimeout);
+        } catch (IOException e) {
+            IOException reason = e instanceof Transport.NotSentException notSent ? notSent.reason() : e;
+            if (reason instanceof HttpTimeoutException) {
+                Duration doubled = timeout.multipliedBy(2);
+                timeouts.put(node, doubled.compareTo(silenceTimeout) < 0 ? doubled : silenceTimeout);
+            }
             throw e;
         }
     }

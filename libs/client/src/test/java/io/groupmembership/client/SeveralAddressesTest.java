@@ -1,6 +1,7 @@
 package io.groupmembership.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpHandler;
@@ -39,8 +40,8 @@ class SeveralAddressesTest {
 
     private static HttpHandler asNode(HttpHandler handler) {
         return exchange -> {
-            exchange.getResponseHeaders().set("X-Request-Id", "1");
-            handler.handle(exchange);
+            boolean isKnown = exchange.getRequestURI().getPath().contains("/groups");
+            (isKnown ? handler : ScriptedServer.problem(404, "not-found", "no such path")).handle(exchange);
         };
     }
 
@@ -48,9 +49,10 @@ class SeveralAddressesTest {
         return List.of(URI.create(server.url().toString().replace("127.0.0.1", TwoAddressResolver.NAME)));
     }
 
-    private ScriptedServer certifiedFor(List<String> names, List<String> addresses) throws Exception {
+    private ScriptedServer certifiedFor(List<String> names, List<String> addresses, HttpHandler handler)
+            throws Exception {
         KeyedCertificate own = ca.issue(CertificateRequest.node("node-1", names, addresses, LIFE), Instant.now());
-        return ScriptedServer.of(TlsContexts.of(own.key(), own.certificate(), ca.certificate()), STREAM);
+        return ScriptedServer.of(TlsContexts.of(own.key(), own.certificate(), ca.certificate()), handler);
     }
 
     private GroupWatch watch(ScriptedServer node, HttpClient.Builder http) throws Exception {
@@ -59,7 +61,7 @@ class SeveralAddressesTest {
                 "a",
                 "g",
                 http.sslContext(TlsContexts.trusting(ca.certificate())).build(),
-                Optional::empty);
+                () -> Optional.of("secret"));
     }
 
     @Test
@@ -76,12 +78,13 @@ class SeveralAddressesTest {
                 assertThat(watch.awaitView(TIMEOUT).view()).isEqualTo(1);
             }
             assertThat(client.groups()).isEmpty();
+            assertThat(node.header("Host")).containsOnly(byName(node).getFirst().getAuthority());
         }
     }
 
     @Test
     void theApplicationsOwnTlsContextAcceptsACertificateForTheName() throws Exception {
-        try (ScriptedServer node = certifiedFor(List.of(TwoAddressResolver.NAME), List.of());
+        try (ScriptedServer node = certifiedFor(List.of(TwoAddressResolver.NAME), List.of(), STREAM);
                 GroupWatch watch = watch(node, HttpClient.newBuilder())) {
             watch.awaitView(TIMEOUT);
 
@@ -92,7 +95,7 @@ class SeveralAddressesTest {
 
     @Test
     void aCertificateForTheAddressAndAnotherNameIsRefused() throws Exception {
-        try (ScriptedServer node = certifiedFor(List.of("other.test"), List.of("127.0.0.1"));
+        try (ScriptedServer node = certifiedFor(List.of("other.test"), List.of("127.0.0.1"), STREAM);
                 GroupWatch watch = watch(node, HttpClient.newBuilder())) {
             await().atMost(TIMEOUT)
                     .untilAsserted(
@@ -121,10 +124,23 @@ class SeveralAddressesTest {
     }
 
     @Test
-    void theAnswerOfAReverseProxysDefaultHostIsNotUsed() throws Exception {
-        try (ScriptedServer proxy = ScriptedServer.of(ScriptedServer.json(404, "{}"));
+    void aReverseProxysDefaultHostGetsNeitherTheTokenNorTheRequest() throws Exception {
+        try (ScriptedServer proxy =
+                        certifiedFor(List.of(TwoAddressResolver.NAME), List.of(), ScriptedServer.json(404, "{}"));
                 GroupWatch watch = watch(proxy, HttpClient.newBuilder())) {
+            await().atMost(TIMEOUT).until(() -> proxy.requests().size() > 1);
             await().atMost(TIMEOUT).until(() -> watch.problem().orElse("").contains("does not come from a GM node"));
+
+            assertThat(proxy.header("Authorization")).containsOnly("null");
+            assertThat(proxy.requests())
+                    .extracting(request -> request.getRequestURI().getPath())
+                    .containsOnly("/v1/address-check");
         }
+    }
+
+    @Test
+    void aFragmentInTheApplicationsUrlIsNotTakenForAnAddress() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Servers.plain(List.of(URI.create("http://127.0.0.1:1#127.0.0.2"))));
     }
 }

@@ -15,8 +15,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -28,19 +28,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLParameters;
 
 /** Sends requests with the JDK's {@link HttpClient}, which has the CAs to trust and the client certificate. */
 public final class HttpClientTransport implements Transport {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int MAX_CAUSE_DEPTH = 10;
+    private static final int MAX_ROUTES = 32;
+    private static final int MAX_CHECK_BYTES = 4_096;
 
     private final HttpClient http;
     private final Supplier<Optional<String>> token;
     private final int maxBytes;
-    private final Map<String, HttpClient> clientsByName = new ConcurrentHashMap<>();
+    private final Map<URI, AddressRoute> routes = new ConcurrentHashMap<>();
 
     /**
      * @param token asked for each request, and sent as a bearer token; may throw an {@link UncheckedIOException}
@@ -61,20 +61,6 @@ public final class HttpClientTransport implements Transport {
     public boolean isDirect(URI server) {
         ProxySelector proxies = http.proxy().orElseGet(ProxySelector::getDefault);
         return proxies == null || proxies.select(server).stream().allMatch(proxy -> proxy.type() == Proxy.Type.DIRECT);
-    }
-
-    /** Creates the client for a name's other {@link NodeAddresses}. The JDK connects only to the first one. */
-    private HttpClient newClientFor(String name) {
-        SSLParameters parameters = http.sslParameters();
-        parameters.setServerNames(List.of(new SNIHostName(name.replaceFirst("\\.$", ""))));
-        HttpClient.Builder builder = clientBuilder()
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .sslContext(NamedPeerContext.of(http.sslContext(), name))
-                .sslParameters(parameters);
-        http.connectTimeout().ifPresent(builder::connectTimeout);
-        http.executor().ifPresent(builder::executor);
-        http.authenticator().ifPresent(builder::authenticator);
-        return builder.build();
     }
 
     @Override
@@ -125,10 +111,53 @@ public final class HttpClientTransport implements Transport {
     private Opened exchange(
             URI server, Request request, Duration timeout, TimeoutBodyStream body, CompletionStage<?> abandoned)
             throws IOException, InterruptedException {
-        boolean byAddress = server.getFragment() != null;
-        HttpClient client = byAddress ? clientsByName.computeIfAbsent(server.getHost(), this::newClientFor) : http;
-        CompletableFuture<HttpResponse<InputStream>> asked =
-                client.sendAsync(buildRequest(server, request), head -> body);
+        if (server.getHost() == null) {
+            throw new NotSentException(new IOException("Java's client needs a host name without underscores"));
+        }
+        if (server.getFragment() == null) {
+            return awaitHeaders(http, buildRequest(server.toString(), request), timeout, body, abandoned);
+        }
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        if (routes.size() > MAX_ROUTES) {
+            routes.clear(); // addresses change, and each route has a thread
+        }
+        AddressRoute route = routes.computeIfAbsent(server, url -> AddressRoute.of(url, http));
+        if (route.needsCheck().get()) {
+            checkIsNode(route, timeout, abandoned);
+            route.needsCheck().set(false);
+        }
+        Duration left = Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+        return awaitHeaders(route.client(), buildRequest(route.baseUrl(), request), left, body, abandoned);
+    }
+
+    /** Asks for a path that does not exist, without the token. Only a node refuses that with a problem of this API. */
+    private static void checkIsNode(AddressRoute route, Duration timeout, CompletionStage<?> abandoned)
+            throws NotSentException, InterruptedException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        try (TimeoutBodyStream body = new TimeoutBodyStream(() -> endNanos - System.nanoTime())) {
+            HttpRequest request =
+                    newRequest(route.baseUrl(), "/v1/address-check").build();
+            int status = awaitHeaders(route.client(), request, timeout, body, abandoned)
+                    .status();
+            if (!new String(body.readNBytes(MAX_CHECK_BYTES), StandardCharsets.UTF_8)
+                    .contains("urn:groupmembership:problem:")) {
+                throw new IOException(
+                        "the answer (" + status
+                                + ") does not come from a GM node: if this is a reverse proxy, give each of its addresses a name");
+            }
+        } catch (IOException e) {
+            throw e instanceof NotSentException notSent ? notSent : new NotSentException(e);
+        }
+    }
+
+    private static Opened awaitHeaders(
+            HttpClient client,
+            HttpRequest request,
+            Duration timeout,
+            TimeoutBodyStream body,
+            CompletionStage<?> abandoned)
+            throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<InputStream>> asked = client.sendAsync(request, head -> body);
         Runnable abandon = () -> {
             asked.cancel(true);
             body.close();
@@ -136,11 +165,6 @@ public final class HttpClientTransport implements Transport {
         var unused = abandoned.thenRun(abandon);
         try {
             HttpResponse<InputStream> response = asked.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            // the JDK puts the address into the Host header, so a reverse proxy may answer for its default host
-            if (byAddress && response.headers().firstValue("X-Request-Id").isEmpty()) {
-                abandon.run();
-                throw new IOException("the answer has no X-Request-Id, so it does not come from a GM node");
-            }
             return new Opened(response.statusCode(), response.headers().map(), body);
         } catch (ExecutionException e) {
             throw withExplanation(e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause()));
@@ -155,16 +179,16 @@ public final class HttpClientTransport implements Transport {
         }
     }
 
-    private HttpRequest buildRequest(URI server, Request request) throws NotSentException {
-        if (server.getHost() == null) {
-            throw new NotSentException(new IOException("Java's client needs a host name without underscores"));
-        }
-        byte[] body = request.body();
+    private static HttpRequest.Builder newRequest(String baseUrl, String path) {
         // behind a proxy, the server's URL has a path
-        HttpRequest.Builder built = HttpRequest.newBuilder(
-                        URI.create(baseUrl(server).replaceFirst("/+$", "") + request.path()))
+        return HttpRequest.newBuilder(URI.create(baseUrl.replaceFirst("/+$", "") + path))
                 // with HTTP/2, closing a silent stream would keep its dead connection, and the next one would use it
                 .version(HttpClient.Version.HTTP_1_1);
+    }
+
+    private HttpRequest buildRequest(String baseUrl, Request request) throws NotSentException {
+        byte[] body = request.body();
+        HttpRequest.Builder built = newRequest(baseUrl, request.path());
         if (!request.method().equals("GET")) {
             built.method(
                     request.method(),
@@ -177,15 +201,6 @@ public final class HttpClientTransport implements Transport {
             throw new NotSentException(new IOException(e.getMessage(), e));
         }
         return built.build();
-    }
-
-    private static String baseUrl(URI server) {
-        String address = server.getFragment();
-        if (address == null) {
-            return server.toString();
-        }
-        return server.getScheme() + "://" + (address.contains(":") ? "[" + address + "]" : address)
-                + (server.getPort() < 0 ? "" : ":" + server.getPort()) + server.getRawPath();
     }
 
     /** Adds an explanation to a failure, because the JDK's exceptions often have no message. */

@@ -62,7 +62,8 @@ public final class NodeAddresses implements Supplier<List<URI>> {
         try {
             return Stream.of(InetAddress.getAllByName(url.getHost()))
                     .skip(1)
-                    .map(address -> URI.create(url + "#" + Request.encoded(address.getHostAddress())))
+                    .map(address ->
+                            URI.create(url + "#" + address.getHostAddress().replace("%", "%25")))
                     .toList();
         } catch (UnknownHostException e) {
             // the attempt at the URL itself reports this
