@@ -197,8 +197,10 @@ int fdatasync(int descriptor) { return synced(SYS_fdatasync, descriptor); }
 
 /* ---- changes of content */
 
-/* Remembers what a write changes, and writes, before any other change. */
+/* Remembers what a write changes, and writes, before any other change. A full pipe must not hold the lock. */
 #define WRITE(offset, length, call)       \
+  struct stat status;                     \
+  if (!fstat(descriptor, &status) && !S_ISREG(status.st_mode)) return call; \
   pthread_mutex_lock(&lock);              \
   remember(descriptor, offset, length);   \
   long result = call;                     \

@@ -92,8 +92,9 @@ public record LogPosition(
         Optional<StateSize> capacity =
                 in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));
         boolean isElecting = !in.atEnd() && in.getBoolean();
-        Condition condition =
-                in.atEnd() ? Condition.BUSY : Condition.values()[in.getSize(Condition.values().length - 1)];
+        int ordinal = in.atEnd() ? 0 : in.getSize(Integer.MAX_VALUE);
+        // a later version may know more conditions
+        Condition condition = ordinal < Condition.values().length ? Condition.values()[ordinal] : Condition.BUSY;
         return new LogPosition(List.copyOf(voters), term, commitIndex, formats, capacity, isElecting, condition);
     }
 

@@ -45,8 +45,9 @@ class ProbeNetworkGuard {
                         .map(joiner -> host(joiner.spec().heartbeatAddress()))
                         .distinct()
                         .toList();
-        if (hosts.isEmpty()) {
-            return CompletableFuture.completedFuture(true);
+        if (hosts.stream().allMatch(HostPort::isAddress)) {
+            // these need no permit, which hanging lookups may have taken
+            return CompletableFuture.runAsync(() -> hosts.forEach(this::check), Runnable::run);
         }
         if (!lookups.tryAcquire()) {
             throw Problems.overloaded("too many joiners' addresses are being resolved");
