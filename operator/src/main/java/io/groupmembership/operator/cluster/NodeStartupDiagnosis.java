@@ -60,7 +60,7 @@ final class NodeStartupDiagnosis {
         return IntStream.range(0, snapshot.observation().statefulSetReplicas().orElse(0))
                 .boxed()
                 .sorted(Comparator.comparing(ordinal -> snapshot.observation()
-                        .node(ordinal)
+                        .node(snapshot.observation().names().nodeId(ordinal))
                         .flatMap(NodeObservation::state)
                         .isPresent()))
                 .flatMap(ordinal -> of(snapshot, ordinal).stream())
