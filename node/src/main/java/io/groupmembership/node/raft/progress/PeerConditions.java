@@ -89,7 +89,7 @@ public final class PeerConditions {
             nextPollNanos = nowNanos + BlockedLeaderDetector.POLL_INTERVAL.toNanos();
             answering.stream().map(voters::get).forEach(this::poll);
         }
-        for (String follower : arrived.keySet()) {
+        for (String follower : List.copyOf(arrived.keySet())) {
             detector.onReport(follower, Objects.requireNonNull(arrived.remove(follower)));
         }
         Optional<String> reason = detector.check(

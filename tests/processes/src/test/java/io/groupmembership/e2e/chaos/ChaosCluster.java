@@ -81,11 +81,14 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
         return start(directory, launch, network, Optional.of(NamedHosts.create(network, directory)));
     }
 
-    /** The same with the JVM of a {@link DefaultPod}. Only a soak has the time for the second compiler. */
-    static ChaosCluster startAsPods(Path directory) throws IOException, InterruptedException {
+    /**
+     * The same with the JVM of a {@link DefaultPod}.
+     *
+     * @param isFull whether the state gets large. Without Java's second compiler, TLS then needs minutes for a snapshot
+     */
+    static ChaosCluster startAsPods(Path directory, boolean isFull) throws IOException, InterruptedException {
         NodeLaunch launch = DefaultPod.launch().with(ChaosNode.QUICK_SETTINGS);
-        return startWithNames(
-                directory, Boolean.getBoolean("gm.soak") ? launch : launch.with(ChaosNode.QUICK_COMPILER));
+        return startWithNames(directory, isFull ? launch : launch.with(ChaosNode.QUICK_COMPILER));
     }
 
     private static ChaosCluster start(Path directory, NodeLaunch launch, Network network, Optional<NamedHosts> hosts)

@@ -43,7 +43,7 @@ final class ChaosFixture implements AutoCloseable {
     ChaosFixture(Path directory, double share) throws IOException, InterruptedException {
         this.directory = directory;
         judge = LinearizabilityChecker.build();
-        rig = ChaosCluster.startAsPods(directory);
+        rig = ChaosCluster.startAsPods(directory, share >= 1);
         strain = rig.watchStrain();
         site = new Listener(InetAddress.getByName(rig.network.here()), 0);
         aged = new AgedClusterFixture(rig, site.address()).age(share).fill(share * MAX_FILLED);
