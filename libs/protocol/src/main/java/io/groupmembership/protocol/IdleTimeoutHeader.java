@@ -1,6 +1,5 @@
 package io.groupmembership.protocol;
 
-import java.time.Duration;
 import java.util.Optional;
 
 /** The header in which a stream announces after how many seconds of silence its client should use another node. */
@@ -9,11 +8,10 @@ public final class IdleTimeoutHeader {
 
     private IdleTimeoutHeader() {}
 
-    /** Returns the announced timeout, or {@code max} if the value is missing, invalid or longer. */
-    public static Duration parse(Optional<String> value, Duration max) {
+    /** Returns the announced timeout, or the maximum if the value is missing, invalid or longer. */
+    public static long parseMillis(Optional<String> value, long maxMillis) {
         return value.filter(text -> text.matches("[1-9][0-9]{0,5}"))
-                .map(text -> Duration.ofSeconds(Long.parseLong(text)))
-                .filter(timeout -> timeout.compareTo(max) < 0)
-                .orElse(max);
+                .map(text -> Math.min(1_000 * Long.parseLong(text), maxMillis))
+                .orElse(maxMillis);
     }
 }

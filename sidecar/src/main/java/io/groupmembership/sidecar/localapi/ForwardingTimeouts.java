@@ -29,7 +29,8 @@ final class ForwardingTimeouts {
 
     /** Relays a stream until it ends or falls silent. After silence, the application resumes at another node. */
     static void relay(HttpCall call, NodeList nodes, Relay relay) throws IOException {
-        call.setReadTimeout(IdleTimeoutHeader.parse(call.header(IdleTimeoutHeader.NAME), MAX_IDLE_TIMEOUT));
+        call.setReadTimeout(Duration.ofMillis(
+                IdleTimeoutHeader.parseMillis(call.header(IdleTimeoutHeader.NAME), MAX_IDLE_TIMEOUT.toMillis())));
         try {
             relay.run();
         } catch (SocketTimeoutException e) {

@@ -29,7 +29,8 @@ public interface Transport {
     record Opened(int status, Map<String, List<String>> headers, InputStream body) {
         /** How long the stream may be silent: the time that it announces, or else {@code max}. */
         public Duration idleTimeout(Duration max) {
-            return IdleTimeoutHeader.parse(Answer.header(headers, IdleTimeoutHeader.NAME), max);
+            return Duration.ofMillis(
+                    IdleTimeoutHeader.parseMillis(Answer.header(headers, IdleTimeoutHeader.NAME), max.toMillis()));
         }
     }
 

@@ -70,7 +70,7 @@ public record LogPosition(
         capacity.ifPresent(room -> out.putLong(room.memoryBytes())
                 .putLong(room.diskBytes())
                 .putBoolean(isElecting)
-                .putSize(condition.ordinal()));
+                .putByte(condition.ordinal()));
         return out.toByteArray();
     }
 
@@ -92,7 +92,7 @@ public record LogPosition(
         Optional<StateSize> capacity =
                 in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));
         boolean isElecting = !in.atEnd() && in.getBoolean();
-        int ordinal = in.atEnd() ? 0 : in.getSize(Integer.MAX_VALUE);
+        int ordinal = in.atEnd() ? 0 : in.getByte();
         // a later version may know more conditions
         Condition condition = ordinal < Condition.values().length ? Condition.values()[ordinal] : Condition.BUSY;
         return new LogPosition(List.copyOf(voters), term, commitIndex, formats, capacity, isElecting, condition);
