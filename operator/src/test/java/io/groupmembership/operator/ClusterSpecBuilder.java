@@ -15,6 +15,7 @@ public final class ClusterSpecBuilder {
     private @Nullable Heartbeat heartbeat;
     private @Nullable AllowedNamespaces allowedNamespaces;
     private @Nullable Scheduling scheduling;
+    private Map<String, String> podAnnotations = Map.of();
     private Map<String, String> podLabels = Map.of();
     private Map<String, String> serviceAnnotations = Map.of();
     private Map<String, String> serviceLabels = Map.of();
@@ -33,6 +34,11 @@ public final class ClusterSpecBuilder {
 
     public ClusterSpecBuilder scheduling(Scheduling value) {
         scheduling = value;
+        return this;
+    }
+
+    public ClusterSpecBuilder podAnnotations(Map<String, String> value) {
+        podAnnotations = value;
         return this;
     }
 
@@ -73,7 +79,7 @@ public final class ClusterSpecBuilder {
                 allowedNamespaces,
                 null,
                 scheduling,
-                null,
+                podAnnotations,
                 podLabels,
                 serviceAnnotations,
                 serviceLabels,

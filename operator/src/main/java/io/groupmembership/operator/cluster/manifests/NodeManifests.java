@@ -143,7 +143,7 @@ public final class NodeManifests {
                 .withNewSpec()
                 .withType(serviceType(spec.serviceType()))
                 .withSelector(names.selector())
-                .withPorts(port("http", ClusterNames.PORTS.http(), "TCP"))
+                .withPorts(httpPort())
                 .endSpec()
                 .build();
     }
@@ -156,9 +156,21 @@ public final class NodeManifests {
         };
     }
 
-    private static List<ServicePort> nodePorts() {
+    /**
+     * Without a declared protocol, Istio's proxies conclude from the port's name that it has no TLS. The value is not
+     * {@code https}, because that changes the health probe of Azure's load balancers.
+     */
+    private ServicePort httpPort() {
+        ServicePort port = port("http", ClusterNames.PORTS.http(), "TCP");
+        if (cluster.getSpec().securityOrDefault().usesTls()) {
+            port.setAppProtocol("tls");
+        }
+        return port;
+    }
+
+    private List<ServicePort> nodePorts() {
         return List.of(
-                port("http", ClusterNames.PORTS.http(), "TCP"),
+                httpPort(),
                 port("peer", ClusterNames.PORTS.peer(), "TCP"),
                 port("client", ClusterNames.PORTS.client(), "TCP"),
                 port("heartbeat", ClusterNames.PORTS.udp(), "UDP"),
@@ -348,7 +360,7 @@ public final class NodeManifests {
         NodeProbes probes = new NodeProbes(image, spec.env(), security.scheme());
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
-                .withLabels(withOperatorLabels(spec.podLabels()))
+                .withLabels(withOperatorLabels(MeshExclusion.podLabels(spec)))
                 .withAnnotations(podAnnotations())
                 .endMetadata()
                 .withNewSpec()
@@ -421,7 +433,7 @@ public final class NodeManifests {
     }
 
     private Map<String, String> podAnnotations() {
-        Map<String, String> annotations = new HashMap<>(cluster.getSpec().podAnnotations());
+        Map<String, String> annotations = new HashMap<>(MeshExclusion.podAnnotations(cluster.getSpec()));
         List<String> certificateNames = cluster.getSpec().securityOrDefault().certificateNames();
         if (!certificateNames.isEmpty()) {
             annotations.put(CERTIFICATE_NAMES, String.join(",", certificateNames));
