@@ -23,6 +23,9 @@ import java.util.function.Function;
  *
  * <p>Kubernetes considers a standby ready, but it listens on nothing. So a pod that runs its command only while it
  * leads serves only then, and only while its check passes.
+ *
+ * <p>Standbys and drained pods are left out, unless the Service publishes unready addresses. Istio's ambient mode
+ * ignores an endpoint's conditions, and sends traffic to every listed pod that is ready and not terminating.
  */
 public final class DesiredEndpoints {
     private DesiredEndpoints() {}
@@ -38,7 +41,7 @@ public final class DesiredEndpoints {
         Map<List<SlicePort>, List<SlicePort>> shared = new LinkedHashMap<>();
         for (MirroredMember member : members) {
             Optional<PodInfo> pod = member.podUid().flatMap(pods).filter(found -> isMember(found, group, member));
-            if (pod.isPresent()) {
+            if (pod.isPresent() && isListed(service, pod.get(), member, leader)) {
                 List<SlicePort> ports = ports(service, pod.get());
                 List<SlicePort> same = shared.computeIfAbsent(ports, first -> first);
                 boolean serving = serves(pod.get(), member, leader);
@@ -51,6 +54,13 @@ public final class DesiredEndpoints {
             }
         }
         return wanted;
+    }
+
+    private static boolean isListed(
+            ServiceInfo service, PodInfo pod, MirroredMember member, Optional<MirroredMember> leader) {
+        return service.publishNotReady()
+                || pod.status().terminating()
+                || (!isDrained(pod, member) && runsCommand(pod, member, leader));
     }
 
     /** Whether a member's pod should get traffic. */

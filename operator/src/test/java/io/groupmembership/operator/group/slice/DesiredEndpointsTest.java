@@ -33,6 +33,22 @@ final class DesiredEndpointsTest {
         return endpoints.values().iterator().next();
     }
 
+    private static ServiceInfo publishingNotReady() {
+        return new ServiceInfo(
+                "shop",
+                "orders",
+                "1",
+                "u",
+                Map.of(),
+                false,
+                true,
+                true,
+                false,
+                List.of(),
+                EnumSet.of(AddressType.IPV4),
+                ServiceInfo.Preference.NONE);
+    }
+
     @Test
     void eachMemberThatIsAPodIsAnEndpoint() {
         pods.add(0);
@@ -80,19 +96,7 @@ final class DesiredEndpointsTest {
     @Test
     void aServiceMayAskForWhatIsNotReady() {
         pods.add(MemberPods.with(MemberPods.pod(0, 80), false, false, "Running"));
-        ServiceInfo service = new ServiceInfo(
-                "shop",
-                "orders",
-                "1",
-                "u",
-                Map.of(),
-                false,
-                true,
-                true,
-                false,
-                List.of(),
-                EnumSet.of(AddressType.IPV4),
-                ServiceInfo.Preference.NONE);
+        ServiceInfo service = publishingNotReady();
 
         assertThat(only(service).ready()).isTrue();
         assertThat(only(service).serving()).isFalse();
@@ -193,15 +197,27 @@ final class DesiredEndpointsTest {
     }
 
     @Test
-    void aDrainedMemberDoesNotServe() {
+    void aDrainedMemberIsListedOnlyIfTheServiceAsksForWhatIsNotReady() {
         PodInfo pod = pods.add(0);
         MirroredMember drained = new MirroredMember(
                 pod.name(), 1, Optional.of(pod.uid()), 0, "", new MirroredMember.LeadStatus(true, true, 0, false));
 
-        var wanted = DesiredEndpoints.of(ipv4(), ORDERS, List.of(drained), Optional.empty(), pods::byUid);
-
+        assertThat(DesiredEndpoints.of(ipv4(), ORDERS, List.of(drained), Optional.empty(), pods::byUid))
+                .isEmpty();
+        var wanted = DesiredEndpoints.of(publishingNotReady(), ORDERS, List.of(drained), Optional.empty(), pods::byUid);
         assertThat(wanted.firstEntry().getValue().values())
                 .singleElement()
-                .matches(endpoint -> !endpoint.ready() && !endpoint.serving());
+                .matches(endpoint -> endpoint.ready() && !endpoint.serving());
+    }
+
+    @Test
+    void aStandbyIsNotListed() {
+        pods.add(MemberPods.whileLeader(MemberPods.pod(0, 80)));
+        pods.add(MemberPods.whileLeader(MemberPods.pod(1, 80)));
+        List<MirroredMember> members = pods.members();
+
+        var wanted = DesiredEndpoints.of(ipv4(), ORDERS, members, Optional.of(members.getLast()), pods::byUid);
+
+        assertThat(wanted.firstEntry().getValue()).containsOnlyKeys(MemberPods.uid(1));
     }
 }

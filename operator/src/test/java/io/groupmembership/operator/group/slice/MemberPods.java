@@ -5,6 +5,7 @@ import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.JoinMethod;
 import io.groupmembership.operator.pod.PodInfo;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,5 +145,24 @@ final class MemberPods {
                         pod.containers().memberNames(), pod.containers().all(), Optional.empty()),
                 pod.leadsWhenReady(),
                 pod.lead());
+    }
+
+    static PodInfo whileLeader(PodInfo pod) {
+        PodInfo.LeadInfo lead = new PodInfo.LeadInfo(
+                true, false, Optional.empty(), Optional.empty(), false, 0, List.of(), Duration.ZERO, false, false, "");
+        return new PodInfo(
+                pod.namespace(),
+                pod.name(),
+                pod.uid(),
+                pod.resourceVersion(),
+                pod.group(),
+                Map.of(),
+                pod.cluster(),
+                pod.joinMethod(),
+                pod.location(),
+                pod.status(),
+                pod.containers(),
+                false,
+                lead);
     }
 }

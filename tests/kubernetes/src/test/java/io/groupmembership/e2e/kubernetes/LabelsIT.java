@@ -215,21 +215,19 @@ class LabelsIT {
 
     @Test
     @Order(5)
-    void aDrainedPodDoesNotServeAndAServicesPreferenceBecomesHints() {
-        String endpoint = "{range .items[*].endpoints[?(@.targetRef.name==\"late\")]}";
+    void aServicesPreferenceBecomesHintsAndADrainedPodIsNotListed() {
         namespace.kubectl(
                 "patch", "service", "web-members", "-p", "{\"spec\":{\"trafficDistribution\":\"PreferSameNode\"}}");
-        namespace.kubectl("annotate", "pod", "late", "groupmembership.io/drain=true");
+        namespace.await("the slice has a hint", () -> lateEndpoint().matches("true \\S+"));
 
-        namespace.await(
-                "the slice shows both",
-                () -> namespace
-                        .kubectl(
-                                "get",
-                                "endpointslices",
-                                "-o",
-                                "jsonpath=" + endpoint + "{.conditions.serving} {.hints.forNodes[*].name}{end}")
-                        .matches("false \\S+"));
+        namespace.kubectl("annotate", "pod", "late", "groupmembership.io/drain=true");
+        namespace.await("the slice omits the pod", () -> lateEndpoint().isBlank());
+    }
+
+    private String lateEndpoint() {
+        String endpoint = "{range .items[*].endpoints[?(@.targetRef.name==\"late\")]}";
+        String fields = "{.conditions.serving} {.hints.forNodes[*].name}{end}";
+        return namespace.kubectl("get", "endpointslices", "-o", "jsonpath=" + endpoint + fields);
     }
 
     @Test
