@@ -5,6 +5,8 @@
 - op: replace
   path: /metadata/annotations/groupmembership.io~1cluster
   value: shop/main
+- op: remove
+  path: /metadata/annotations/groupmembership.io~1containers
 - op: replace
   path: /metadata/annotations/groupmembership.io~1injected
   value: docker.io/groupmembership/sidecar:0

@@ -6,6 +6,9 @@
 - op: add
   path: /metadata/labels/batch.kubernetes.io~1job-name
   value: report
+- op: replace
+  path: /metadata/annotations/groupmembership.io~1containers
+  value: report
 - op: add
   path: /metadata/generateName
   value: report-

@@ -23,7 +23,7 @@
     name: app-7c9d8b
     uid: 0b4d9f0e-5d1c-4f63-9f0e-1f1d8a6f0c11
     controller: true
-- op: add
+- op: copy
+  from: /metadata/annotations/groupmembership.io~1containers
   path: /spec/serviceAccountName
-  value: app
 

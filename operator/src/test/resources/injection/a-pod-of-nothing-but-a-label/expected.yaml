@@ -8,6 +8,7 @@ metadata:
     config.linkerd.io/skip-inbound-ports: "7118"
     config.linkerd.io/skip-outbound-ports: "7700"
     groupmembership.io/cluster: main
+    groupmembership.io/containers: app
     groupmembership.io/injected: docker.io/groupmembership/sidecar:1
     traffic.sidecar.istio.io/excludeInboundPorts: "7118"
     traffic.sidecar.istio.io/excludeOutboundPorts: "7700"

@@ -2,6 +2,8 @@
   path: /metadata/annotations/config.linkerd.io~1skip-inbound-ports
 - op: remove
   path: /metadata/annotations/config.linkerd.io~1skip-outbound-ports
+- op: remove
+  path: /metadata/annotations/groupmembership.io~1containers
 - op: replace
   path: /metadata/annotations/groupmembership.io~1injected
   value: docker.io/groupmembership/sidecar:0

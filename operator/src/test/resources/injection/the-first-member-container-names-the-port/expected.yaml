@@ -1,4 +1,4 @@
-- op: add
+- op: replace
   path: /metadata/annotations/groupmembership.io~1containers
   value: "worker, app"
 - op: replace

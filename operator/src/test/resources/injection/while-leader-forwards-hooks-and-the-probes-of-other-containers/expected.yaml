@@ -13,9 +13,6 @@
 - op: add
   path: /metadata/annotations/groupmembership.io~1lead
   value: while-ready
-- op: copy
-  from: /spec/containers/0/name
-  path: /metadata/annotations/groupmembership.io~1containers
 - op: add
   path: /metadata/annotations/groupmembership.io~1trial-limit
   value: 80s

@@ -13,9 +13,6 @@
 - op: add
   path: /metadata/annotations/groupmembership.io~1command
   value: "[\"/bin/web\", \"--home=$HOME\"]"
-- op: copy
-  from: /spec/containers/0/name
-  path: /metadata/annotations/groupmembership.io~1containers
 - op: add
   path: /metadata/annotations/groupmembership.io~1trial-limit
   value: 160s

@@ -4,12 +4,12 @@
 - op: add
   path: /metadata/labels/rollouts-pod-template-hash
   value: 5d8
+- op: replace
+  path: /metadata/annotations/groupmembership.io~1containers
+  value: "app,proxy"
 - op: add
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
-- op: add
-  path: /metadata/annotations/groupmembership.io~1containers
-  value: "app,proxy"
 - op: add
   path: /metadata/annotations/groupmembership.io~1command
   value: "{\"app\": [\"/web\"], \"proxy\": [\"/proxy\"]}"

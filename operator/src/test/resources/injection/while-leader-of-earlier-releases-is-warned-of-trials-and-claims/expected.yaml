@@ -4,9 +4,6 @@
 - op: add
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
-- op: copy
-  from: /spec/containers/0/name
-  path: /metadata/annotations/groupmembership.io~1containers
 - op: add
   path: /metadata/ownerReferences
   value:

@@ -13,9 +13,6 @@
 - op: add
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
-- op: copy
-  from: /spec/containers/0/name
-  path: /metadata/annotations/groupmembership.io~1containers
 - op: replace
   path: /spec/containers/0/image
   value: shop/worker:1

@@ -13,9 +13,6 @@
 - op: add
   path: /metadata/annotations/groupmembership.io~1trial
   value: "false"
-- op: copy
-  from: /spec/containers/0/name
-  path: /metadata/annotations/groupmembership.io~1containers
 - op: add
   path: /metadata/ownerReferences
   value:

@@ -4,12 +4,12 @@
 - op: replace
   path: /metadata/labels/groupmembership.io~1group
   value: jobs
+- op: replace
+  path: /metadata/annotations/groupmembership.io~1containers
+  value: "app,helper"
 - op: add
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
-- op: add
-  path: /metadata/annotations/groupmembership.io~1containers
-  value: "app,helper"
 - op: add
   path: /metadata/annotations/groupmembership.io~1stop-time
   value: 20s

@@ -45,23 +45,30 @@ public final class PodRun {
     /** The length that container runtimes show, which is enough to tell the containers of a pod apart. */
     private static final int ID_CHARACTERS = 12;
 
+    /** The containers that service meshes inject, sometimes in front of the application. */
+    private static final List<String> MESH_PROXIES = List.of("istio-proxy", "linkerd-proxy");
+
     private PodRun() {}
 
     /**
-     * The names of the containers that make up the member.
+     * The names of the containers that make up the member. The proxy of a service mesh counts only if it is chosen, or
+     * if the pod has no other container, as in a gateway.
      *
      * @param chosen the annotation {@link #CONTAINERS_ANNOTATION}
      * @param usual the annotation {@link #DEFAULT_CONTAINER_ANNOTATION}, which Kubernetes does not validate
      * @param all the pod's containers in order, without sidecars and init containers
      */
     public static List<String> containers(Optional<String> chosen, Optional<String> usual, List<String> all) {
+        List<String> own =
+                all.stream().filter(name -> !MESH_PROXIES.contains(name)).toList();
+        List<String> candidates = own.isEmpty() ? all : own;
         return chosen.map(names -> Arrays.stream(names.split(",", -1))
                         .map(String::strip)
                         .distinct()
                         .toList())
-                .orElseGet(() -> usual.filter(all::contains)
+                .orElseGet(() -> usual.filter(candidates::contains)
                         .map(List::of)
-                        .orElseGet(() -> all.stream().limit(1).toList()));
+                        .orElseGet(() -> candidates.stream().limit(1).toList()));
     }
 
     /** The run in a member's metadata. */

@@ -22,6 +22,19 @@ class PodRunTest {
     }
 
     @Test
+    void theProxyOfAMeshIsTheMemberOnlyIfItIsChosenOrAlone() {
+        for (String proxy : List.of("istio-proxy", "linkerd-proxy")) {
+            List<String> all = List.of(proxy, "app", "logs");
+            Optional<String> none = Optional.empty();
+
+            assertThat(PodRun.containers(none, none, all)).containsExactly("app");
+            assertThat(PodRun.containers(none, Optional.of(proxy), all)).containsExactly("app");
+            assertThat(PodRun.containers(Optional.of(proxy), none, all)).containsExactly(proxy);
+            assertThat(PodRun.containers(none, none, List.of(proxy))).containsExactly(proxy);
+        }
+    }
+
+    @Test
     void aContainerThatIsStartedAgainIsAnotherRun() {
         String first = PodRun.of(Map.of("app", "containerd://3f2a9c1b5d7e0011"));
 

@@ -26,6 +26,8 @@ import java.util.Optional;
  *       if there can't be a next run, as after a Job has completed.
  *   <li>If the pod loses its label, the membership ends when its lease expires, because the application runs on.
  *   <li>An agent's leave counts only if its application has ended too: see {@link PodLeaveDecision}.
+ *   <li>A run may lack the member's containers, because nodes up to 0.4.0 could bind it to a mesh's proxy. It continues
+ *       while the application runs. Otherwise the membership ends when its lease expires.
  * </ol>
  */
 public final class PodRunRules {
@@ -175,7 +177,11 @@ public final class PodRunRules {
             }
         }
         if (detail.isEmpty()) {
-            return new RunStatus.Running();
+            return pod.containers().stream()
+                    .filter(one -> !somethingRuns && !one.waitingReason().isEmpty())
+                    .findFirst()
+                    .<RunStatus>map(one -> new RunStatus.Superseded(one.name() + " does not run"))
+                    .orElseGet(RunStatus.Running::new);
         }
         return certain && !somethingRuns ? new RunStatus.Ended(failed, detail) : new RunStatus.Superseded(detail);
     }

@@ -156,6 +156,17 @@ class PodRunRulesTest {
     }
 
     @Test
+    void aMemberThatAnOlderNodeBoundToAProxyStaysWhileItsApplicationRuns() {
+        String run = "linkerd-proxy=id-9";
+
+        assertThat(fate(pod(APP_1), run)).isEqualTo(new RunStatus.Running());
+        assertThat(fate(pod(running("app", "id-2", CRASH_1)), run)).isEqualTo(new RunStatus.Running());
+        assertThat(fate(pod(waiting("")), run)).isEqualTo(new RunStatus.Running());
+        assertThat(fate(pod(waiting("CrashLoopBackOff", CRASH_1)), run))
+                .isEqualTo(new RunStatus.Superseded("app does not run"));
+    }
+
+    @Test
     void aRunLivesAsLongAsItsContainersDo() {
         assertThat(fate(pod(APP_1), "app=id-1")).isEqualTo(new RunStatus.Running());
         assertThat(fate(pod(running("app", "id-1", new Termination("id-0", "Error", 1, ENDED))), "app=id-1"))

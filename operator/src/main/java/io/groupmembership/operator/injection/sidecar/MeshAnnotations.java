@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  * and after it has ended.
  *
  * <p>Our port is appended to the existing value. In Linkerd, a pod's annotation replaces that of its namespace, so the
- * namespace's value is copied; Istio supports these annotations only on pods.
+ * namespace's value is copied; Istio supports these annotations only on pods. In both meshes, they replace the
+ * installation's own list of ports, which we can't read.
  */
 public final class MeshAnnotations {
     private record Entry(String key, boolean isInbound, boolean ofNamespaceToo) {}

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
 import io.groupmembership.operator.injection.annotations.AdmissionDeniedException;
@@ -37,6 +38,16 @@ public final class PodValidator {
         return Optional.of(
                         "the pod can't start while the operator's webhook is down: don't label what that or the nodes need, such as DNS, the network plugin or a provisioner of volumes")
                 .filter(_ -> namespace.equals(KUBE_SYSTEM));
+    }
+
+    /** Unlike an unknown annotation, such a label is not refused, because a workload's selector may depend on it. */
+    public static Optional<String> unknownLabelWarning(Pod pod) {
+        return MemberPod.labels(pod).keySet().stream()
+                .filter(key -> key.startsWith(ApiGroup.NAME + "/") && !key.equals(MemberPod.GROUP_LABEL))
+                .sorted()
+                .reduce((keys, key) -> keys + ", " + key)
+                .map(keys -> "unknown labels have no effect: " + keys + ". A pod joins only the group in "
+                        + MemberPod.GROUP_LABEL + ", and its options are annotations");
     }
 
     public static void checkGroup(String group) throws AdmissionDeniedException {

@@ -151,9 +151,10 @@ public sealed interface InjectionDecision {
         if (options.cluster().isEmpty()) {
             annotations.put(MemberPod.CLUSTER_ANNOTATION, key.relativeTo(namespace.name()));
         }
-        // the member must stay the container with the launcher, even if another webhook adds a first container
-        options.whileLeader()
-                .ifPresent(run -> annotations.put(MemberPod.CONTAINERS_ANNOTATION, String.join(",", run.containers())));
+        // the member must stay the application, even if another webhook adds a first container
+        if (!MemberPod.annotations(pod).containsKey(MemberPod.CONTAINERS_ANNOTATION)) {
+            annotations.put(MemberPod.CONTAINERS_ANNOTATION, String.join(",", MemberPod.memberContainers(pod)));
+        }
         Optional<String> stopTimeWarning = options.whileLeader()
                 .flatMap(run -> run.stopTimeWarning(cluster.getSpec().heartbeatOrDefault()));
         return new InjectionPlan(
@@ -184,6 +185,7 @@ public sealed interface InjectionDecision {
                                 Stream.of(
                                                 notReadyWarning(key, cluster),
                                                 PodValidator.warning(namespace.name()),
+                                                PodValidator.unknownLabelWarning(pod),
                                                 startupWarning(options),
                                                 stopTimeWarning)
                                         .flatMap(Optional::stream),

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.zjsonpatch.JsonDiff;
 import io.fabric8.zjsonpatch.JsonPatch;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.injection.sidecar.InjectionPlan;
 import io.groupmembership.operator.injection.webhook.InjectionDecision.AlreadyInjected;
 import io.groupmembership.operator.injection.webhook.InjectionDecision.Inject;
@@ -95,6 +96,16 @@ class InjectionDecisionTest {
         if (decide(one, one.pod()) instanceof Refuse(AdmissionDenial refusal)) {
             assertThat(refusal.message()).hasSizeLessThan(850).doesNotContain("\n");
         }
+    }
+
+    @Test
+    void theMemberStaysTheApplicationIfALaterWebhookAddsAFirstContainer() throws IOException {
+        InjectionPlan plan = ((Inject) decide(PLAINEST)).plan();
+        JsonNode after = patched(PLAINEST.podJson(), PodMutator.patch(PLAINEST.podJson(), plan));
+        ((ArrayNode) after.at("/spec/containers")).insertObject(0).put("name", "any-proxy");
+        Pod pod = JSON.treeToValue(after, Pod.class);
+
+        assertThat(MemberPod.memberContainers(pod)).containsExactly("app");
     }
 
     @Test

@@ -58,6 +58,7 @@ class PodMutatorTest {
                         "/metadata/annotations/config.linkerd.io~1skip-inbound-ports",
                         "/metadata/annotations/config.linkerd.io~1skip-outbound-ports",
                         "/metadata/annotations/groupmembership.io~1cluster",
+                        "/metadata/annotations/groupmembership.io~1containers",
                         "/metadata/annotations/groupmembership.io~1injected",
                         "/metadata/annotations/traffic.sidecar.istio.io~1excludeOutboundPorts");
     }

@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.groupmembership.e2e.kubernetes.ProxyInjector.Mesh;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.testing.Needs;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members in a service mesh whose proxy starts after the sidecar, and answers the sidecar's probes. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+/** Members and nodes in a namespace whose pods get the proxy of a service mesh. */
 @Tag("long")
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class MeshIT {
@@ -20,13 +22,12 @@ class MeshIT {
 
     private final Namespace namespace = new Namespace("mesh");
 
-    @AfterAll
+    @AfterEach
     void close() {
         namespace.close();
     }
 
-    @Test
-    void thePodsOfAMeshBecomeMembers() throws Exception {
+    private void deploy(Mesh mesh, boolean beforeOurs) throws Exception {
         Kubernetes kubernetes = Kubernetes.get();
         assumeTrue(kubernetes.server().isPresent(), "this Kubernetes may not reach this machine");
         String gateway = Kubernetes.docker(
@@ -35,14 +36,46 @@ class MeshIT {
                         "{{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}",
                         kubernetes.server().orElseThrow().containerId())
                 .strip();
-        namespace.apply(Manifests.cluster("demo", 1));
-        namespace.awaitReady("demo", 1);
-        kubernetes.kubectl("label", "namespace", namespace.name(), "istio-injection=enabled");
-
-        try (var _ = new ProxyInjector(kubernetes, namespace.name(), gateway)) {
+        var account = namespace.client().serviceAccounts().inNamespace(namespace.name());
+        namespace.await("pods can be created", () -> account.withName("default").get() != null);
+        try (var _ = new ProxyInjector(kubernetes, namespace.name(), gateway, mesh, beforeOurs)) {
+            namespace.await("the mesh's webhook is called", () -> dryRunPod().contains(mesh.proxy));
+            namespace.apply(Manifests.cluster("demo", 1));
+            namespace.awaitReady("demo", 1);
             namespace.apply(Manifests.deployment("shop", "payments", PODS));
             namespace.awaitMembers("payments", PODS);
         }
+        assertThat(namespace.kubectl("get", "pod", "demo-0", "-o", "jsonpath={.spec.containers[*].name}"))
+                .isEqualTo("node");
+    }
+
+    private String dryRunPod() {
+        return namespace.kubectl("run", "trial", "--image=unused", "--dry-run=server", "-o", "json");
+    }
+
+    private List<String> runs() {
+        return namespace.view("demo", "payments").findValuesAsText(PodRun.METADATA);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMembershipEndsWithTheApplicationBehindAProxy(boolean beforeOurs) throws Exception {
+        deploy(Mesh.LINKERD, beforeOurs);
+        Pod pod = namespace.pods("app", "shop").getFirst();
+        String name = pod.getMetadata().getName();
+        String run = "app=" + PodRun.shortened(namespace.containerId(name, "app"));
+        assertThat(pod.getSpec().getContainers().getFirst().getName()).isEqualTo("linkerd-proxy");
+        assertThat(runs()).contains(run);
+
+        namespace.kill(name, "app");
+
+        namespace.await("the membership has ended", () -> !runs().contains(run));
+    }
+
+    @Test
+    void podsJoinIfTheProxyStartsAfterTheSidecarAndAnswersItsProbes() throws Exception {
+        namespace.kubectl("label", "namespace", namespace.name(), "istio-injection=enabled");
+        deploy(Mesh.ISTIO, false);
 
         List<Pod> pods = namespace.pods("app", "shop");
         assertThat(pods).hasSize(PODS).allSatisfy(pod -> {

@@ -22,27 +22,42 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 
-/**
- * A webhook that changes pods as Istio's does: it adds a proxy that starts after all init containers, and has the proxy
- * answer the HTTP probes of all others. Like older releases of Istio, it ignores which ports the pod excludes.
- */
+/** A webhook that changes pods as that of a service mesh does. Its proxy intercepts no traffic. */
 final class ProxyInjector implements AutoCloseable {
+    enum Mesh {
+        /**
+         * The proxy is the last container, and answers the HTTP probes of all others. As in older releases of Istio,
+         * that includes the ports that the pod excludes.
+         */
+        ISTIO("istio-proxy"),
+        /** The proxy is the first container, as in Linkerd without native sidecars. */
+        LINKERD("linkerd-proxy");
+
+        final String proxy;
+
+        Mesh(String proxy) {
+            this.proxy = proxy;
+        }
+    }
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LIFE = Duration.ofHours(1);
     private static final int PROXY_PORT = 15020;
-    private static final String PROXY = "istio-proxy";
     private static final Map<String, String> PROBES =
             Map.of("readinessProbe", "readyz", "livenessProbe", "livez", "startupProbe", "startupz");
 
     private final Kubernetes kubernetes;
+    private final Mesh mesh;
     private final HttpsServer server;
     private final String configuration;
 
     /** @param address of this machine, as the API server reaches it */
-    ProxyInjector(Kubernetes kubernetes, String namespace, String address)
+    ProxyInjector(Kubernetes kubernetes, String namespace, String address, Mesh mesh, boolean beforeOurs)
             throws IOException, GeneralSecurityException {
         this.kubernetes = kubernetes;
-        this.configuration = "istio-sidecar-injector-" + namespace;
+        this.mesh = mesh;
+        // the API server calls webhooks in the order of these names
+        this.configuration = (beforeOurs ? "early-injector-" : "late-injector-") + namespace;
         CertificateAuthority authority = CertificateAuthority.create("mesh", LIFE, Instant.now());
         this.server = HttpsServer.create(new InetSocketAddress(address, 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls(authority, address)));
@@ -79,7 +94,9 @@ final class ProxyInjector implements AutoCloseable {
         try (exchange) {
             JsonNode request = JSON.readTree(exchange.getRequestBody()).get("request");
             ObjectNode spec = (ObjectNode) request.get("object").get("spec");
-            change(spec);
+            if (!optsOut(request.at("/object/metadata"))) {
+                change(spec);
+            }
             ArrayNode patch = JSON.createArrayNode();
             patch.addObject().put("op", "replace").put("path", "/spec").set("value", spec);
             ObjectNode review = JSON.createObjectNode()
@@ -97,13 +114,20 @@ final class ProxyInjector implements AutoCloseable {
         }
     }
 
+    private boolean optsOut(JsonNode meta) {
+        return switch (mesh) {
+            case ISTIO -> meta.at("/labels/sidecar.istio.io~1inject").asText().equals("false");
+            case LINKERD -> meta.at("/annotations/linkerd.io~1inject").asText().equals("disabled");
+        };
+    }
+
     private void change(ObjectNode spec) {
         StringBuilder pages = new StringBuilder();
         for (String kind : List.of("initContainers", "containers")) {
             for (JsonNode container : spec.path(kind)) {
                 String name = container.get("name").asText();
                 PROBES.forEach((probe, page) -> {
-                    if (container.path(probe).get("httpGet") instanceof ObjectNode request) {
+                    if (mesh == Mesh.ISTIO && container.path(probe).get("httpGet") instanceof ObjectNode request) {
                         String path = "/app-health/" + name + "/" + page;
                         request.put("port", PROXY_PORT).put("path", path);
                         pages.append("mkdir -p /tmp/app-health/")
@@ -115,9 +139,10 @@ final class ProxyInjector implements AutoCloseable {
                 });
             }
         }
-        ObjectNode proxy = ((ArrayNode) spec.get("containers"))
-                .addObject()
-                .put("name", PROXY)
+        ArrayNode containers = (ArrayNode) spec.get("containers");
+        ObjectNode proxy = containers
+                .insertObject(mesh == Mesh.ISTIO ? containers.size() : 0)
+                .put("name", mesh.proxy)
                 .put("image", kubernetes.applicationImage())
                 .put("imagePullPolicy", "IfNotPresent");
         proxy.putArray("command").add("sh").add("-c").add(pages + "exec httpd -f -p " + PROXY_PORT + " -h /tmp");

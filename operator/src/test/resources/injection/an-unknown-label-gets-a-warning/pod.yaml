@@ -1,0 +1,14 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: app-1
+  labels:
+    groupmembership.io/group: payments
+    groupmembership.io/group-2: orders
+    trust.groupmembership.io/platform: "true"
+spec:
+  containers:
+    - name: app
+      image: shop/app:1
+      ports:
+        - containerPort: 8080
