@@ -59,8 +59,9 @@ public final class PodRun {
      * @param all the pod's containers in order, without sidecars and init containers
      */
     public static List<String> containers(Optional<String> chosen, Optional<String> usual, List<String> all) {
-        List<String> own =
-                all.stream().filter(name -> !MESH_PROXIES.contains(name)).toList();
+        List<String> own = all.stream()
+                .filter(name -> MESH_PROXIES.stream().noneMatch(proxy -> proxy.equals(name)))
+                .toList();
         List<String> candidates = own.isEmpty() ? all : own;
         return chosen.map(names -> Arrays.stream(names.split(",", -1))
                         .map(String::strip)

@@ -109,6 +109,14 @@ class InjectionDecisionTest {
     }
 
     @Test
+    void aContainerWithoutANameIsLeftForTheApiServerToRefuse() throws IOException {
+        Pod pod = PLAINEST.pod();
+        pod.getSpec().getContainers().getFirst().setName(null);
+
+        assertThat(decide(PLAINEST, pod)).isInstanceOf(Inject.class);
+    }
+
+    @Test
     void kubeSystemCanBeAllowed() throws IOException {
         InjectionCase one = InjectionCase.named("untouched-kube-system");
         AdmissionLookup.Result.Known known = new AdmissionLookup.Result.Known(
