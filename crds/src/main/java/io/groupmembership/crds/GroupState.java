@@ -26,6 +26,7 @@ public final class GroupState {
     /** A pod is out, a member does not serve, a shard has no owner, or a Service has no endpoint. */
     public static final String DEGRADED = "Degraded";
 
+    /** Nothing is wrong. Pods may be starting or stopping, as in a rollout. */
     public static final String HEALTHY = "Healthy";
 
     private GroupState() {}

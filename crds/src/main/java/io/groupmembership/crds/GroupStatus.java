@@ -5,7 +5,9 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.fabric8.kubernetes.api.model.Condition;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param shards absent unless the spec has shards
  * @param leaderToken the leader's fencing token
  * @param state one of the words in {@link GroupState}
+ * @param reason the main reason for the state, in one word; only a healthy group may have none
+ * @param since when that reason began to apply
  * @param message the reasons for the state
  * @param pods how many of the labelled pods are members, as in 3/4; ?/4 if that is unknown
  * @param current absent while the nodes can't be read. The view, its members and the shards keep their last values then
@@ -44,6 +48,10 @@ public record GroupStatus(
         @Nullable ShardsStatus shards,
         @Nullable Long leaderToken,
         @Nullable String state,
+        @Nullable String reason,
+
+        @JsonFormat(shape = JsonFormat.Shape.STRING) @Nullable Instant since,
+
         @Nullable String message,
         @Nullable String pods,
         @Nullable CurrentGroup current,
@@ -81,6 +89,8 @@ public record GroupStatus(
             @Nullable ShardsStatus shards,
             @Nullable Long leaderToken,
             @Nullable String state,
+            @Nullable String reason,
+            @Nullable Instant since,
             @Nullable String message,
             @Nullable String pods,
             @Nullable CurrentGroup current,
@@ -89,6 +99,8 @@ public record GroupStatus(
         this.shards = shards;
         this.leaderToken = leaderToken;
         this.state = state;
+        this.reason = reason;
+        this.since = since;
         this.message = message;
         this.pods = pods;
         this.current = current;
@@ -116,6 +128,8 @@ public record GroupStatus(
         builder.shards = shards;
         builder.leaderToken = leaderToken;
         builder.state = state;
+        builder.reason = reason;
+        builder.since = since;
         builder.message = message;
         builder.pods = pods;
         builder.current = current;
@@ -140,6 +154,8 @@ public record GroupStatus(
         private @Nullable ShardsStatus shards;
         private @Nullable Long leaderToken;
         private @Nullable String state;
+        private @Nullable String reason;
+        private @Nullable Instant since;
         private @Nullable String message;
         private @Nullable String pods;
         private @Nullable CurrentGroup current;
@@ -202,6 +218,15 @@ public record GroupStatus(
             return this;
         }
 
+        /** Sets the reason, and when it began. If the reason is the same as before, its time is kept. */
+        public Builder reason(@Nullable String value, Instant began) {
+            if (!Objects.equals(reason, value)) {
+                since = value == null ? null : began.truncatedTo(ChronoUnit.SECONDS);
+            }
+            reason = value;
+            return this;
+        }
+
         public Builder message(@Nullable String value) {
             message = value;
             return this;
@@ -235,6 +260,8 @@ public record GroupStatus(
                     shards,
                     leaderToken,
                     state,
+                    reason,
+                    since,
                     message,
                     pods,
                     current,

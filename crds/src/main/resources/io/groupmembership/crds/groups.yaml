@@ -67,12 +67,12 @@ spec:
           jsonPath: .status.state
         - name: Reason
           type: string
-          description: The main problem with the group's work
-          jsonPath: .status.current.reason
+          description: The main reason for the state
+          jsonPath: .status.reason
         - name: Since
           type: date
-          description: When that problem began
-          jsonPath: .status.current.since
+          description: When that reason began to apply
+          jsonPath: .status.since
         - name: Names
           type: string
           description: The first members
@@ -311,6 +311,14 @@ spec:
                   type: string
                   description: Healthy, Degraded, Unavailable, NoLeader, Down, Empty, Refused, NodesUnreachable or NoCluster.
                   maxLength: 63
+                reason:
+                  type: string
+                  description: The main reason for the state, in one word. Only a Healthy group may have none.
+                  maxLength: 63
+                since:
+                  type: string
+                  format: date-time
+                  description: When that reason began to apply.
                 message:
                   type: string
                   description: The reasons for the state.

@@ -38,7 +38,7 @@ sealed interface OrphanedGroupDecision {
         boolean unwanted = object.isAutoCreatedAndUnchanged() && pods == 0;
         if (object.cluster().isEmpty()
                 && GroupState.NO_CLUSTER.equals(object.status().state())) {
-            return unwanted ? new Delete(object) : withoutClaim(object, pods, existing);
+            return unwanted ? new Delete(object) : withoutClaim(object, pods, existing, now);
         }
         if (object.cluster().isEmpty()) {
             // it was restored without its status, and no member has come
@@ -63,12 +63,16 @@ sealed interface OrphanedGroupDecision {
             conditions = Conditions.with(
                     conditions, new Finding(type, Status.FALSE, CLUSTER_NOT_FOUND, message), object.generation(), now);
         }
+        Instant since = Optional.ofNullable(object.status().since())
+                .filter(_ -> CLUSTER_NOT_FOUND.equals(object.status().reason()))
+                .orElse(now);
         return writeIfChanged(
                 object,
                 GroupStatus.builder()
                         .observedGeneration(object.generation())
                         .conditions(conditions)
                         .state(GroupState.NO_CLUSTER)
+                        .reason(CLUSTER_NOT_FOUND, since)
                         .message(message
                                 + ", so the group has no members. Create the cluster, or delete the group and its pods")
                         .pods("0/" + pods)
@@ -78,7 +82,8 @@ sealed interface OrphanedGroupDecision {
     /**
      * If the cluster is back, the group waits for a claim like a new one. Only the message still names that cluster.
      */
-    private static OrphanedGroupDecision withoutClaim(GroupObject object, long pods, Set<ClusterKey> existing) {
+    private static OrphanedGroupDecision withoutClaim(
+            GroupObject object, long pods, Set<ClusterKey> existing, Instant now) {
         String message = String.valueOf(object.status().message());
         return existing.stream().anyMatch(cluster -> message.startsWith(missing(cluster)))
                 ? writeIfChanged(
@@ -87,7 +92,11 @@ sealed interface OrphanedGroupDecision {
                                 .observedGeneration(object.generation())
                                 .build())
                 : writeIfChanged(
-                        object, object.status().toBuilder().pods("0/" + pods).build());
+                        object,
+                        object.status().toBuilder()
+                                .reason(CLUSTER_NOT_FOUND, now)
+                                .pods("0/" + pods)
+                                .build());
     }
 
     private static String missing(ClusterKey cluster) {

@@ -69,7 +69,8 @@ final class OrphanedGroupDecisionTest {
                     .hasSize(group.getSpec().service() == null ? 2 : 4)
                     .allMatch(condition -> condition.getStatus().equals("False"));
             group.setStatus(status);
-            assertThat(decide(group, Set.of())).isEqualTo(new OrphanedGroupDecision.Nothing());
+            assertThat(OrphanedGroupDecision.of(GroupObject.of(group), 0, Set.of(), NOW.plusSeconds(9)))
+                    .isEqualTo(new OrphanedGroupDecision.Nothing());
         }
     }
 
@@ -99,6 +100,7 @@ final class OrphanedGroupDecisionTest {
                 .status();
 
         assertThat(status.state() + " " + status.pods()).isEqualTo("NoCluster 0/2");
+        assertThat(status).extracting("reason", "since").containsExactly("ClusterNotFound", NOW);
         assertThat(status.message()).startsWith("GroupMembershipCluster platform/gone does not exist");
         assertThat(Arrays.asList(status.members(), status.leader(), status.current()))
                 .containsOnlyNulls();

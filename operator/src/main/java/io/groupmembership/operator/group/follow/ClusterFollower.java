@@ -61,6 +61,7 @@ public final class ClusterFollower implements AutoCloseable {
     private volatile boolean connected;
     private Optional<Thread> healthCheck = Optional.empty();
     private int contradictions;
+    private boolean hasWarned;
 
     /**
      * @param cluster its name, for logs
@@ -134,11 +135,16 @@ public final class ClusterFollower implements AutoCloseable {
             if (failure.cause() instanceof RuntimeException e) {
                 LOG.warnf(e, "can't follow the groups of %s", cluster);
             }
-            LOG.logf(
-                    connected ? Logger.Level.INFO : Logger.Level.DEBUG,
-                    "the stream of %s ended: %s",
-                    cluster,
-                    failure.message());
+            if (connected || hasWarned) {
+                LOG.logf(
+                        connected ? Logger.Level.INFO : Logger.Level.DEBUG,
+                        "the stream of %s ended: %s",
+                        cluster,
+                        failure.message());
+            } else {
+                hasWarned = true;
+                LOG.warnf("can't read the groups of %s, and will keep trying: %s", cluster, failure.message());
+            }
             onDisconnected();
         }
 
@@ -199,6 +205,7 @@ public final class ClusterFollower implements AutoCloseable {
     /** Records that all groups are known, and that further changes come through the stream. */
     private void markConnected() {
         contradictions = 0;
+        hasWarned = false;
         if (!connected) {
             connected = true;
             LOG.infof("following the groups of %s", cluster);

@@ -6,6 +6,7 @@ import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.GroupState;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.follow.GroupSummary;
+import io.groupmembership.protocol.api.MemberState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,13 +26,14 @@ final class GroupHealth {
 
     private GroupHealth() {}
 
-    /** Adds the state, the message and the roster to a status that already has the view and the conditions. */
+    /** Adds the state, its reasons and the roster to a status that already has the view and the conditions. */
     static GroupStatus addTo(GroupStatus status, GroupObservation observed) {
         MemberPodSummary roster = observed.roster();
         if (observed.reachability() == GroupObservation.Reachability.LOST
                 || observed.group().isEmpty()) {
             return status.toBuilder()
                     .state(GroupState.NODES_UNREACHABLE)
+                    .reason("NoNodeAnswers", observed.now())
                     .message("no node of cluster " + observed.cluster()
                             + " can be read, so the members and the leader in"
                             + " this status are the last known ones. See kubectl describe gmc -n "
@@ -42,21 +44,28 @@ final class GroupHealth {
                     .build();
         }
         GroupSummary group = observed.group().get();
-        Optional<String> refusal =
+        Optional<Condition> refusal =
                 failed(status, Set.of(GroupStatus.READY)).stream().findFirst();
         List<WorkloadProblem> problems = observed.problems().stream()
                 .filter(one -> group.members() > 0 || one.reason().equals("TrialFailed"))
                 .toList();
         Optional<WorkloadProblem> worst = problems.stream().findFirst();
         List<String> faults = faults(status, group, roster, problems);
-        String message = refusal.orElseGet(() -> Stream.concat(
+        String details = Stream.concat(
                         problems.stream().map(WorkloadProblem::message),
                         faults.isEmpty() ? Stream.of(states(roster, false)) : faults.stream())
-                .collect(Collectors.joining("; ")));
+                .collect(Collectors.joining("; "));
+        String message = refusal.map(Condition::getMessage).orElse(details);
+        Verdict verdict = refusal.map(refused -> new Verdict(GroupState.REFUSED, refused.getReason()))
+                .orElseGet(() -> verdict(status, group, roster, problems));
+        Instant began = worst.filter(one -> one.reason().equals(verdict.reason))
+                .map(one -> since(one, status, observed.now()))
+                .orElse(observed.now());
         boolean shardsAreKnown =
                 observed.shards().map(seen -> seen.status().isPresent()).orElse(true);
         return status.toBuilder()
-                .state(refusal.isPresent() ? GroupState.REFUSED : state(group, roster, faults, worst))
+                .state(verdict.state)
+                .reason(verdict.reason, began)
                 .message(message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)))
                 .pods(roster.pods() - roster.podsOut() + "/" + roster.pods())
                 .current(new CurrentGroup(
@@ -89,17 +98,54 @@ final class GroupHealth {
                 .orElse(now.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    private static String state(
-            GroupSummary group, MemberPodSummary roster, List<String> faults, Optional<WorkloadProblem> worst) {
+    private record Verdict(String state, @Nullable String reason) {}
+
+    private static Verdict verdict(
+            GroupStatus status, GroupSummary group, MemberPodSummary roster, List<WorkloadProblem> problems) {
+        Optional<WorkloadProblem> worst = problems.stream()
+                .filter(one -> !one.state().equals(GroupState.HEALTHY) && !isRebalancing(one.message(), roster))
+                .findFirst();
+        Optional<String> fault = worst.map(WorkloadProblem::reason)
+                .or(() -> Conditions.find(status.conditions(), GroupStatus.NETWORK_BLOCKED)
+                        .map(Condition::getType))
+                .or(roster::fault);
         if (group.members() == 0) {
-            return roster.pods() == 0 ? GroupState.EMPTY : GroupState.DOWN;
+            return roster.pods() == 0
+                    ? new Verdict(GroupState.EMPTY, "NoPods")
+                    : new Verdict(GroupState.DOWN, fault.orElse("PodsStarting"));
         }
         if (group.leader().isEmpty()) {
-            return GroupState.NO_LEADER;
+            return new Verdict(
+                    GroupState.NO_LEADER, roster.withoutSidecar() == group.members() ? "NoSidecar" : "NoCandidate");
         }
-        return worst.map(WorkloadProblem::state)
-                .filter(state -> !state.equals(GroupState.HEALTHY))
-                .orElse(faults.isEmpty() ? GroupState.HEALTHY : GroupState.DEGRADED);
+        if (WorkloadProblem.makeLeaderUnavailable(problems)) {
+            return new Verdict(GroupState.UNAVAILABLE, problems.getFirst().reason());
+        }
+        boolean hasTrouble = roster.states().keySet().stream().anyMatch(MemberState::isTrouble);
+        if (hasTrouble && roster.states().keySet().stream().allMatch(MemberState::isTrouble)) {
+            return new Verdict(GroupState.DEGRADED, "NoMemberServes");
+        }
+        String activity = problems.stream()
+                .map(WorkloadProblem::reason)
+                .findFirst()
+                .orElse(hasTrouble || roster.podsOut() > 0 ? "PodsChanging" : null);
+        return fault.or(() -> conditionFault(status, roster))
+                .map(reason -> new Verdict(GroupState.DEGRADED, reason))
+                .orElseGet(() -> new Verdict(GroupState.HEALTHY, activity));
+    }
+
+    /** Finds a fault of the shards or a Service. A Service that waits for a handover has none. */
+    private static Optional<String> conditionFault(GroupStatus status, MemberPodSummary roster) {
+        return failed(status, WORKLOAD_CONDITIONS).stream()
+                .filter(one -> !isRebalancing(one.getMessage(), roster))
+                .filter(one -> !Set.of("PodTerminating", "Drained").contains(one.getReason()))
+                .map(one -> one.getType().equals(GroupStatus.SHARDS_OWNED) ? "ShardsPending" : "NoEndpoints")
+                .findFirst();
+    }
+
+    /** Whether shards are on their way to new pods. In a problem that the nodes report, only the text says so. */
+    private static boolean isRebalancing(String message, MemberPodSummary roster) {
+        return roster.startDeadline().isPresent() && message.endsWith("shards are being assigned");
     }
 
     private static List<String> faults(
@@ -109,7 +155,10 @@ final class GroupHealth {
             faults.add("the group has no members");
         } else if (group.leader().isEmpty()
                 && problems.stream().noneMatch(one -> one.reason().equals("NoCandidate"))) {
-            faults.add("no member may lead: each is drained, not ready, or has no sidecar");
+            faults.add(
+                    roster.withoutSidecar() == group.members()
+                            ? "no member may lead, because none has a sidecar: put the label into the pod template"
+                            : "no member may lead");
         }
         if (roster.podsOut() > 0) {
             faults.add(roster.podsOut() + (roster.podsOut() == 1 ? " pod is out" : " pods are out"));
@@ -119,7 +168,7 @@ final class GroupHealth {
                 .ifPresent(blocked -> faults.add(blocked.getMessage().split("\\. ", 2)[0] + ": see the condition "
                         + GroupStatus.NETWORK_BLOCKED));
         if (group.members() > 0) {
-            faults.addAll(failed(status, WORKLOAD_CONDITIONS));
+            failed(status, WORKLOAD_CONDITIONS).forEach(condition -> faults.add(condition.getMessage()));
         }
         return faults;
     }
@@ -133,11 +182,10 @@ final class GroupHealth {
         return counts.isEmpty() ? "" : "members: " + counts;
     }
 
-    private static List<String> failed(GroupStatus status, Set<String> types) {
+    private static List<Condition> failed(GroupStatus status, Set<String> types) {
         return status.conditions().stream()
                 .filter(condition -> types.contains(condition.getType())
                         && condition.getStatus().equals("False"))
-                .map(Condition::getMessage)
                 .toList();
     }
 

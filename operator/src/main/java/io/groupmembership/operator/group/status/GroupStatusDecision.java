@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       the status, and passes it on once only another cluster has members. Groups of other clusters with the same name
  *       are not mirrored, which the object's own cluster reports in the condition {@value #CONFLICT}.
  *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is, but
- *       Synced becomes false, and {@link GroupHealth} claims nothing.
+ *       Synced becomes false, Ready is no longer true, and {@link GroupHealth} claims nothing.
  *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY} if it
  *       has no pods, or if its cluster does not allow the namespace.
  * </ul>
@@ -141,7 +141,7 @@ public sealed interface GroupStatusDecision {
                 && emptySince != null
                 && same;
         if (!expires || emptySince == null) {
-            return same ? Nothing.NO_RECHECK : new PatchStatus(object, status, !unread);
+            return same ? new Nothing(observed.roster().startDeadline()) : new PatchStatus(object, status, !unread);
         }
         Instant end = emptySince.plus(EXPIRY);
         return observed.now().isBefore(end) ? new Nothing(Optional.of(end)) : new Delete(object);
@@ -244,7 +244,7 @@ public sealed interface GroupStatusDecision {
                     "cluster " + observed.cluster() + " does not allow namespace "
                             + observed.key().namespace());
         }
-        return switch (observed.policy()) {
+        Finding known = switch (observed.policy()) {
             case PolicyState.InForce _ ->
                 new Finding(
                         GroupStatus.READY,
@@ -265,6 +265,13 @@ public sealed interface GroupStatusDecision {
                                 NODES_UNREACHABLE,
                                 "the nodes of cluster " + observed.cluster() + " have not answered yet"));
         };
+        return observed.reachability() == Reachability.LOST && known.status() == Status.TRUE
+                ? new Finding(
+                        GroupStatus.READY,
+                        Status.UNKNOWN,
+                        NODES_UNREACHABLE,
+                        "no node of cluster " + observed.cluster() + " can be read")
+                : known;
     }
 
     private static Finding synced(GroupObservation observed, GroupObject object) {

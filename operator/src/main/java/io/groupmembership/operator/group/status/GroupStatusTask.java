@@ -145,7 +145,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
             return new ViewSnapshot(
                     groups.isComplete() ? Optional.of(summary) : Optional.empty(),
                     leader.map(MirroredMember::leadOrder),
-                    own.map(named -> roster(named, groups, pods, leader, problems, summary.members()))
+                    own.map(named -> roster(named, groups, pods, leader, problems, summary.members(), now))
                             .orElse(MemberPodSummary.EMPTY),
                     problems);
         });
@@ -222,14 +222,16 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
             List<PodInfo> pods,
             Optional<MirroredMember> leader,
             List<WorkloadProblem> problems,
-            int members) {
+            int members,
+            Instant now) {
         GroupKey key = object.key();
         MemberPodSummary.Builder roster = new MemberPodSummary.Builder(
                 pods,
                 leader,
                 WorkloadProblem.makeLeaderUnavailable(problems),
                 memberHealth.silentIncarnations(key),
-                shards.observation(object).flatMap(ShardObservation::owned));
+                shards.observation(object).flatMap(ShardObservation::owned),
+                now);
         groups.forEachMember(key, roster::add);
         Optional<NonMemberReason> refusal = cluster.refusalOfMembers(object, members);
         return roster.build(

@@ -7,9 +7,11 @@ import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.pod.NonMemberReason;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.MemberState;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * @param pods how many labelled pods should be members
  * @param podsOut how many of these are not
  * @param out the oldest of those
+ * @param withoutSidecar how many members are pods without a sidecar
+ * @param fault why a pod is out or a member is in trouble, in one word; empty if a {@link Rollout} explains them all
+ * @param startDeadline when the next new pod's time to start runs out
  */
 record MemberPodSummary(
         List<MemberStatus> listed,
@@ -36,8 +41,12 @@ record MemberPodSummary(
         Optional<Integer> ownedShards,
         int pods,
         int podsOut,
-        List<PodOut> out) {
-    static final MemberPodSummary EMPTY = new MemberPodSummary(List.of(), Map.of(), Optional.empty(), 0, 0, List.of());
+        List<PodOut> out,
+        int withoutSidecar,
+        Optional<String> fault,
+        Optional<Instant> startDeadline) {
+    static final MemberPodSummary EMPTY = new MemberPodSummary(
+            List.of(), Map.of(), Optional.empty(), 0, 0, List.of(), 0, Optional.empty(), Optional.empty());
 
     /** Takes the members one by one in join order, so that a large group is not copied. */
     static final class Builder {
@@ -51,7 +60,11 @@ record MemberPodSummary(
         private final List<MemberStatus> listed = new ArrayList<>();
         private final List<MemberStatus> inTrouble = new ArrayList<>();
         private final List<MemberStatus> others = new ArrayList<>();
+        private final Set<MemberState> faults = EnumSet.noneOf(MemberState.class);
+        private final Optional<Instant> startDeadline;
+        private final Instant now;
         private int ownedShards;
+        private int withoutSidecar;
 
         /**
          * @param silent the incarnations that are missing heartbeats
@@ -62,13 +75,16 @@ record MemberPodSummary(
                 Optional<MirroredMember> leader,
                 boolean leaderIsUnavailable,
                 Set<Long> silent,
-                Optional<Map<Long, Integer>> shards) {
+                Optional<Map<Long, Integer>> shards,
+                Instant now) {
             labelled.forEach(pod -> unmatched.put(pod.uid(), pod));
             this.pods = (int) labelled.stream().filter(PodInfo::shouldBeMember).count();
             this.leader = leader;
             this.leaderIsUnavailable = leaderIsUnavailable;
             this.silent = silent;
             this.shards = shards;
+            this.startDeadline = Rollout.nextDeadline(labelled, now);
+            this.now = now;
         }
 
         void add(MirroredMember member) {
@@ -79,6 +95,12 @@ record MemberPodSummary(
                 state = MemberState.UNAVAILABLE;
             }
             states.merge(state, 1, Integer::sum);
+            if (state.isTrouble() && (pod == null || !Rollout.explains(pod, state, now))) {
+                faults.add(state);
+            }
+            if (pod != null && !pod.injected()) {
+                withoutSidecar++;
+            }
             Optional<Integer> owned = shards.map(all -> all.getOrDefault(member.incarnation(), 0));
             ownedShards += owned.orElse(0);
             List<MemberStatus> list = leads ? listed : state.isTrouble() ? inTrouble : others;
@@ -116,8 +138,20 @@ record MemberPodSummary(
         }
 
         MemberPodSummary build(Function<PodInfo, NonMemberReason> reason) {
-            List<PodInfo> out =
-                    unmatched.values().stream().filter(PodInfo::shouldBeMember).toList();
+            List<PodInfo> out = unmatched.values().stream()
+                    .filter(PodInfo::shouldBeMember)
+                    .sorted(Comparator.comparing((PodInfo pod) -> pod.status().createdAt())
+                            .thenComparing(PodInfo::name))
+                    .toList();
+            Optional<String> fault = out.stream()
+                    .filter(pod -> !Rollout.explains(pod, reason.apply(pod), now))
+                    .findFirst()
+                    .map(pod -> reason.apply(pod).reason())
+                    .or(() -> faults.stream().findFirst().map(state -> switch (state) {
+                        case SILENT -> "MemberSilent";
+                        case DRAINED -> "MemberDrained";
+                        default -> "MemberNotReady";
+                    }));
             return new MemberPodSummary(
                     Stream.of(listed, inTrouble, others)
                             .flatMap(List::stream)
@@ -128,15 +162,15 @@ record MemberPodSummary(
                     pods,
                     out.size(),
                     out.stream()
-                            .sorted(Comparator.comparing(
-                                            (PodInfo pod) -> pod.status().createdAt())
-                                    .thenComparing(PodInfo::name))
                             .limit(CurrentGroup.MAX_LISTED)
                             .map(pod -> {
                                 NonMemberReason absence = reason.apply(pod);
                                 return new PodOut(pod.name(), absence.reason(), absence.message());
                             })
-                            .toList());
+                            .toList(),
+                    withoutSidecar,
+                    fault,
+                    startDeadline);
         }
     }
 }

@@ -27,6 +27,7 @@ public record WorkloadProblem(String reason, String message, String state, Optio
 
     private static final List<String> WORST_FIRST =
             List.of(GroupState.UNAVAILABLE, GroupState.DEGRADED, GroupState.HEALTHY);
+    private static final Set<String> HANDOVER_STEPS = Set.of("LeaderHandingOver", "LeaderNotReady", "LeaderNotRunning");
 
     /**
      * Collects a group's problems, the worst first. Among equally bad ones, those of the pods come first, because they
@@ -42,13 +43,25 @@ public record WorkloadProblem(String reason, String message, String state, Optio
                 .filter(problem -> !problem.work().equals(GroupProblem.LEAD)
                         || Optional.ofNullable(problem.incarnation()).equals(leader.map(MirroredMember::incarnation)))
                 .toList();
+        boolean leaderIsStopping = pods.stream()
+                .anyMatch(pod -> Rollout.isStopping(pod)
+                        && leader.flatMap(MirroredMember::podUid).equals(Optional.of(pod.uid())));
+        boolean isHandover = leaderIsStopping || revisions.stream().anyMatch(RevisionStateMachine::isOnTrial);
         return Stream.of(
                         leader.flatMap(one -> ofLeader(one, pods, current, revisions)).stream(),
                         current.stream().map(WorkloadProblem::ofNodes),
                         ofTrials(pods, revisions).stream())
                 .flatMap(some -> some)
+                .map(problem -> isHandover ? problem.duringHandover() : problem)
                 .sorted(Comparator.comparingInt(problem -> WORST_FIRST.indexOf(problem.state)))
                 .toList();
+    }
+
+    /** The steps of a planned handover are normal, unless they leave work undone that needs the leader. */
+    private WorkloadProblem duringHandover() {
+        return state.equals(GroupState.DEGRADED) && HANDOVER_STEPS.contains(reason)
+                ? new WorkloadProblem(reason, message, GroupState.HEALTHY, since)
+                : this;
     }
 
     static boolean makeLeaderUnavailable(List<WorkloadProblem> problems) {

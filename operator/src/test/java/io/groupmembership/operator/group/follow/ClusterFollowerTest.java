@@ -12,6 +12,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,23 @@ final class ClusterFollowerTest {
         one.end();
 
         await().atMost(BEFORE_STREAM_TIMEOUT).until(() -> two.positions().size() > 1);
+    }
+
+    @Test
+    void theFirstFailureOfAnOutageIsAWarning() {
+        List<Level> levels = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(ClusterFollower.class.getName());
+        log.setLevel(Level.ALL);
+        log.setFilter(line -> levels.add(line.getLevel()));
+        try {
+            one.close();
+
+            await().until(() -> levels.size() >= 3);
+            assertThat(levels).map(Level::intValue).containsOnlyOnce(Level.WARNING.intValue());
+        } finally {
+            log.setFilter(null);
+            log.setLevel(null);
+        }
     }
 
     @Test

@@ -37,10 +37,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class GroupStatusDecisionTest {
-    private static final ClusterKey CLUSTER = new ClusterKey("platform", "gm");
+    static final ClusterKey CLUSTER = new ClusterKey("platform", "gm");
     private static final ClusterKey OTHER = new ClusterKey("other", "gm");
     private static final GroupKey KEY = new GroupKey("shop", "orders");
-    private static final Instant NOW = Instant.parse("2026-11-22T10:00:00Z");
+    static final Instant NOW = Instant.parse("2026-11-22T10:00:00Z");
     private static final GroupSummary TWO = new GroupSummary(7, 2, List.of("a", "b"));
     private static final GroupSummary EMPTIED = new GroupSummary(8, 0, List.of());
     private static final PolicyState IN_FORCE = new PolicyState.InForce(new Policy(5_000L, 3, 100_000));
@@ -48,20 +48,20 @@ final class GroupStatusDecisionTest {
     /** A group with two members in a namespace that is allowed, with no object. */
     private final Facts facts = new Facts();
 
-    private static final class Facts {
-        private Optional<GroupSummary> group = Optional.of(TWO);
-        private MemberPodSummary roster = MemberPodSummary.EMPTY;
-        private List<WorkloadProblem> problems = List.of();
-        private boolean awaited;
-        private Reachability reach = Reachability.CONNECTED;
-        private Optional<GroupObject> object = Optional.empty();
-        private NamespaceVerdict namespace = NamespaceVerdict.ALLOWED;
-        private PolicyState policy = IN_FORCE;
-        private Optional<ServiceBoundCondition> binding = Optional.empty();
-        private Optional<ServiceBoundCondition> leaderBinding = Optional.empty();
-        private List<ClusterKey> alsoIn = List.of();
-        private Instant createAt = NOW;
-        private Instant now = NOW;
+    static final class Facts {
+        Optional<GroupSummary> group = Optional.of(TWO);
+        MemberPodSummary roster = MemberPodSummary.EMPTY;
+        List<WorkloadProblem> problems = List.of();
+        boolean awaited;
+        Reachability reach = Reachability.CONNECTED;
+        Optional<GroupObject> object = Optional.empty();
+        NamespaceVerdict namespace = NamespaceVerdict.ALLOWED;
+        PolicyState policy = IN_FORCE;
+        Optional<ServiceBoundCondition> binding = Optional.empty();
+        Optional<ServiceBoundCondition> leaderBinding = Optional.empty();
+        List<ClusterKey> alsoIn = List.of();
+        Instant createAt = NOW;
+        Instant now = NOW;
 
         GroupStatusDecision decide() {
             return GroupStatusDecision.of(new GroupObservation(
@@ -114,7 +114,7 @@ final class GroupStatusDecisionTest {
         return group;
     }
 
-    private static Optional<GroupObject> of(ClusterKey cluster, boolean autoCreated) {
+    static Optional<GroupObject> of(ClusterKey cluster, boolean autoCreated) {
         GroupSpec spec = GroupSpec.EMPTY.withClusterRef(new ClusterRef(cluster.name(), cluster.namespace()));
         return Optional.of(GroupObject.of(object(spec, autoCreated)));
     }
@@ -122,6 +122,12 @@ final class GroupStatusDecisionTest {
     private static String reason(GroupStatus status, String type) {
         Condition condition = Conditions.find(status.conditions(), type).orElseThrow();
         return condition.getStatus() + " " + condition.getReason();
+    }
+
+    private static MemberPodSummary roster(
+            List<CurrentGroup.MemberStatus> listed, Map<MemberState, Integer> states, int pods, int out) {
+        Optional<String> fault = out > 0 ? Optional.of("Crashing") : Optional.empty();
+        return new MemberPodSummary(listed, states, Optional.empty(), pods, out, List.of(), 0, fault, Optional.empty());
     }
 
     // ---- the state
@@ -134,16 +140,14 @@ final class GroupStatusDecisionTest {
     @Test
     void theStateNamesWhatIsWrong() {
         facts.object = of(CLUSTER, false);
-        facts.roster =
-                new MemberPodSummary(List.of(), Map.of(MemberState.LEADING, 1), Optional.empty(), 2, 0, List.of());
+        facts.roster = roster(List.of(), Map.of(MemberState.LEADING, 1), 2, 0);
         assertThat(state()).isEqualTo("2/2 Healthy: members: 1 leading");
-        facts.roster =
-                new MemberPodSummary(List.of(), Map.of(MemberState.DRAINED, 1), Optional.empty(), 3, 1, List.of());
+        facts.roster = roster(List.of(), Map.of(MemberState.DRAINED, 1), 3, 1);
         assertThat(state()).isEqualTo("2/3 Degraded: 1 pod is out; members: 1 drained");
         facts.group = Optional.of(new GroupSummary(7, 2, List.of("a", "b"), Optional.empty()));
         assertThat(state()).startsWith("2/3 NoLeader: no member may lead");
         facts.group = Optional.of(EMPTIED);
-        facts.roster = new MemberPodSummary(List.of(), Map.of(), Optional.empty(), 3, 3, List.of());
+        facts.roster = roster(List.of(), Map.of(), 3, 3);
         assertThat(state()).isEqualTo("0/3 Down: the group has no members; 3 pods are out");
         facts.roster = MemberPodSummary.EMPTY;
         assertThat(state()).isEqualTo("0/0 Empty: the group has no members");
@@ -170,7 +174,7 @@ final class GroupStatusDecisionTest {
     @Test
     void inAnOutageNothingIsClaimedButTheOldFieldsStay() {
         facts.object = of(CLUSTER, false);
-        facts.roster = new MemberPodSummary(List.of(), Map.of(), Optional.empty(), 2, 0, List.of());
+        facts.roster = roster(List.of(), Map.of(), 2, 0);
         facts.settle();
 
         facts.reach = Reachability.LOST;
@@ -188,7 +192,7 @@ final class GroupStatusDecisionTest {
         facts.settle();
 
         var moved = new CurrentGroup.MemberStatus("a", "leading", null, null, null, 3, 17L);
-        facts.roster = new MemberPodSummary(List.of(moved, moved), Map.of(), Optional.empty(), 0, 0, List.of());
+        facts.roster = roster(List.of(moved, moved), Map.of(), 0, 0);
 
         facts.settle();
         assertThat(facts.decide()).isEqualTo(Nothing.NO_RECHECK);
@@ -406,11 +410,12 @@ final class GroupStatusDecisionTest {
         facts.reach = Reachability.LOST;
         GroupStatus status = facts.patched();
         assertThat(reason(status, GroupStatus.SYNCED)).isEqualTo("False NodesUnreachable");
-        assertThat(reason(status, GroupStatus.READY)).isEqualTo("True Kept");
+        assertThat(reason(status, GroupStatus.READY)).isEqualTo("Unknown NodesUnreachable");
         assertThat(status.members()).as("what was last known stays").isEqualTo(2);
         facts.settle();
 
         facts.reach = Reachability.CONNECTED;
+        assertThat(reason(facts.patched(), GroupStatus.READY)).isEqualTo("True Kept");
         assertThat(reason(facts.patched(), GroupStatus.SYNCED)).isEqualTo("True UpToDate");
     }
 

@@ -67,7 +67,7 @@ final class MemberPodSummaryTest {
                 .mapToObj(number -> pod(number, number != 9_000, false, RUNNING))
                 .toList();
         var builder = new MemberPodSummary.Builder(
-                pods, Optional.of(member(7_000)), false, Set.of(9_500L), Optional.of(Map.of(7_000L, 3)));
+                pods, Optional.of(member(7_000)), false, Set.of(9_500L), Optional.of(Map.of(7_000L, 3)), Instant.MAX);
         IntStream.rangeClosed(1, 10_000).mapToObj(MemberPodSummaryTest::member).forEach(builder::add);
         builder.add(
                 new MirroredMember("vm", 20_000, Optional.empty(), 0, "vm:80", new LeadStatus(true, true, 0, false)));
@@ -102,7 +102,7 @@ final class MemberPodSummaryTest {
                 pod(5, true, true, RUNNING));
 
         MemberPodSummary roster = new MemberPodSummary.Builder(
-                        pods, Optional.empty(), false, Set.of(), Optional.empty())
+                        pods, Optional.empty(), false, Set.of(), Optional.empty(), Instant.MAX)
                 .build(pod -> NonMemberReason.of(pod, CLUSTER, pod.name().equals("p3"), Optional.empty()));
 
         assertThat(roster.pods()).isEqualTo(4);
