@@ -5,8 +5,8 @@ import io.groupmembership.cli.kubernetes.Kubectl;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Plural;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +22,7 @@ final class KubernetesCheck {
     private static final int MIN_MINOR_WITH_POLICIES = 30;
 
     private static final String INSTALL = "install it as described in docs/kubernetes.md";
-    private static final String SIDECAR = "groupmembership";
-    private static final int MAX_NAMED = 3;
+    static final int MAX_NAMED = 3;
 
     private final Kubectl kubectl;
     private final List<Finding> findings = new ArrayList<>();
@@ -205,10 +204,8 @@ final class KubernetesCheck {
         }
         checkWebhook();
         checkClusters();
-        checkPods();
-        checkBlockedGroups();
-        checkRefusedPods();
-        checkLabelsWithoutEffect();
+        findings.addAll(new GroupCheck(kubectl).run(Instant.now()));
+        new PodCheck(kubectl, findings).run();
     }
 
     private void checkDeployment(String name) {
@@ -317,166 +314,7 @@ final class KubernetesCheck {
         }
     }
 
-    /**
-     * A pod with the label.
-     *
-     * @param waitsFor why its first waiting container waits; empty if none does
-     * @param joins the group that its sidecar joins
-     */
-    private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins) {
-        private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
-                + "|{.spec.initContainers[*].name}|{.status.initContainerStatuses[*].state.waiting.reason}"
-                + " {.status.containerStatuses[*].state.waiting.reason}"
-                + "|{.metadata.labels.groupmembership\\.io/group}"
-                + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
-                + "{\"\\n\"}{end}";
-
-        static Pod parse(String line) {
-            String[] fields = line.split("[|]", -1);
-            return new Pod(
-                    fields[0],
-                    List.of(fields[1].split(" ", -1)).contains(SIDECAR),
-                    fields[2].strip().replaceFirst(" .*", ""),
-                    fields[3],
-                    fields[4]);
-        }
-
-        String describe() {
-            return "kubectl describe pod -n " + name.replace('/', ' ');
-        }
-    }
-
-    /** Finds pods with the label that are not members, or can't lead. */
-    private void checkPods() {
-        List<Pod> pods = kubectl("get", "pods", "--all-namespaces", "-l", "groupmembership.io/group", "-o", Pod.FORMAT)
-                .lines()
-                .filter(line -> !line.isBlank())
-                .map(Pod::parse)
-                .toList();
-        List<Pod> waiting =
-                pods.stream().filter(pod -> !pod.waitsFor().isEmpty()).toList();
-        if (!waiting.isEmpty()) {
-            findings.add(Finding.warning(
-                    "not yet members: " + Plural.of(waiting.size(), "pod") + " whose application is not running: "
-                            + firstNames(waiting.stream()
-                                    .map(pod -> pod.name() + " (" + pod.waitsFor() + ")")
-                                    .toList()),
-                    waiting.getFirst().describe()));
-        }
-        pods.stream()
-                .filter(pod -> pod.hasSidecar() && !pod.joins().equals(pod.label()))
-                .limit(MAX_NAMED)
-                .map(pod -> Finding.failed(
-                        pod.name() + " is not a member: its label was changed from " + pod.joins() + " to "
-                                + pod.label(),
-                        "change the label back, or create the pod again"))
-                .forEach(findings::add);
-        checkPodsWithoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
-    }
-
-    /**
-     * Reports labelled pods without a sidecar. The operator's last event about such a pod says whether it has joined,
-     * or why not.
-     */
-    private void checkPodsWithoutSidecar(List<Pod> pods) {
-        if (pods.isEmpty()) {
-            findings.add(Finding.ok("every pod with the label groupmembership.io/group has a sidecar"));
-            return;
-        }
-        Map<String, String> refusals = new HashMap<>();
-        kubectl(
-                        "get",
-                        "events.v1.",
-                        "--all-namespaces",
-                        "--field-selector",
-                        "involvedObject.kind=Pod,reportingComponent=operator.groupmembership.io",
-                        "--sort-by=.eventTime",
-                        "-o",
-                        "jsonpath={range .items[*]}{.involvedObject.namespace}/{.involvedObject.name}|{.reason}|{.message}{\"\\n\"}{end}")
-                .lines()
-                .map(line -> line.split("[|]", 3))
-                .filter(event -> event.length == 3)
-                .forEach(event ->
-                        refusals.compute(event[0], (_, _) -> event[1].equals("NotInjected") ? event[2] : null));
-        pods.stream()
-                .filter(pod -> refusals.containsKey(pod.name()))
-                .limit(MAX_NAMED)
-                .map(pod -> Finding.failed(pod.name() + ": " + refusals.get(pod.name()), pod.describe()))
-                .forEach(findings::add);
-        List<String> others = pods.stream()
-                .map(Pod::name)
-                .filter(name -> !refusals.containsKey(name))
-                .toList();
-        if (!others.isEmpty()) {
-            findings.add(Finding.warning(
-                    "no sidecar, and so never the lead, for " + Plural.of(others.size(), "pod") + ": "
-                            + firstNames(others),
-                    "only a pod that is created with the label gets a sidecar: label the pod template"));
-        }
-    }
-
-    /**
-     * Reports groups that the nodes can't reach. The operator's message names the NetworkPolicy, and then gives the
-     * command that lets the nodes through.
-     */
-    private void checkBlockedGroups() {
-        kubectl(
-                        "get",
-                        "groups.groupmembership.io",
-                        "--all-namespaces",
-                        "-o",
-                        "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}: {.status.conditions[?(@.type==\"NetworkBlocked\")].message}{\"\\n\"}{end}")
-                .lines()
-                .map(line -> line.split("\\. ", 2))
-                .filter(parts -> parts.length == 2)
-                .limit(MAX_NAMED)
-                .forEach(parts -> findings.add(Finding.failed("group " + parts[0], parts[1])));
-    }
-
-    /** Reports pods that were refused. The controller of a refused pod has an event with the reason, for an hour. */
-    private void checkRefusedPods() {
-        List<String> refused = kubectl(
-                        "get",
-                        "events",
-                        "--all-namespaces",
-                        "--field-selector",
-                        "reason=FailedCreate",
-                        "-o",
-                        "jsonpath={range .items[*]}{.involvedObject.namespace}/{.involvedObject.name}: {.message}{\"\\n\"}{end}")
-                .lines()
-                .filter(line -> line.contains("groupmembership.io"))
-                .distinct()
-                .toList();
-        if (!refused.isEmpty()) {
-            findings.add(Finding.warning(
-                    "pods were refused in the last hour: " + refused.getLast(),
-                    "correct the pod template, if it is still so"));
-        }
-    }
-
-    /** Finds controllers that have the label themselves, but not in their pod template: only labels on pods count. */
-    private void checkLabelsWithoutEffect() {
-        List<String> without = kubectl(
-                        "get",
-                        "deployments,statefulsets",
-                        "--all-namespaces",
-                        "-l",
-                        "groupmembership.io/group",
-                        "-o",
-                        "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
-                                + " {.spec.template.metadata.labels.groupmembership\\.io/group}{\"\\n\"}{end}")
-                .lines()
-                .filter(line -> line.endsWith(" "))
-                .map(String::strip)
-                .toList();
-        if (!without.isEmpty()) {
-            findings.add(Finding.warning(
-                    "the label groupmembership.io/group has no effect on " + firstNames(without),
-                    "add it to the pod template: spec.template.metadata.labels"));
-        }
-    }
-
-    private static String firstNames(List<String> names) {
+    static String firstNames(List<String> names) {
         return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
     }
 }

@@ -12,6 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a kubectl that answers from files, named like the first two words of what it is asked. */
 final class CheckKubernetesCommandTest {
@@ -24,6 +26,8 @@ final class CheckKubernetesCommandTest {
             [ -f "$file" ] || { echo "The connection to the server was refused" >&2; exit 1; }
             cat "$file"
             """;
+
+    private static final String LONG_AGO = "2020-01-01T00:00:00Z";
 
     @TempDir
     Path directory;
@@ -62,8 +66,7 @@ final class CheckKubernetesCommandTest {
                 "kubernetes");
     }
 
-    @Test
-    void aHealthyInstallationPasses() throws IOException {
+    private void givenAHealthyInstallation() throws IOException {
         version("35");
         answer("get-crd", "customresourcedefinition.apiextensions.k8s.io/groupmembershipclusters.groupmembership.io\n");
         answer("get-deployments", deployment(2));
@@ -71,10 +74,84 @@ final class CheckKubernetesCommandTest {
         answer("get-mutatingwebhookconfiguration", "groupmembership LS0t");
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
         answer("get-pods", "shop/web-0|groupmembership||web|web\nshop/web-1|istio-proxy groupmembership||web|web\n");
-        answer("get-events", "shop/web: exceeded quota\n");
-        answer("get-groups.groupmembership.io", "shop/web: \n");
+        answer("get-events", "ReplicaSet|shop/web|exceeded quota\n");
+        answer("get-groups.groupmembership.io", group("Empty", "NoPods", LONG_AGO));
         answer("get-validatingadmissionpolicybindings", "b/groupmembership-operator\nb/groupmembership-sharing\n");
         answer("get-deployments,statefulsets", "shop/web payments\n");
+    }
+
+    private static String group(String state, String reason, String since) {
+        return "shop/web\t" + state + "\t" + reason + " \t" + since + " \t\tthe details\n";
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NodesUnreachable, NoNodeAnswers, failed",
+        "NodesUnreachable, '', failed",
+        "NoCluster, ClusterNotFound, failed",
+        "Refused, PolicyRefused, failed",
+        "Down, NotJoined, failed",
+        "Unavailable, LeaderNotReady, failed",
+        "NoLeader, NoCandidate, failed",
+        "NoLeader, ' NoCandidate', failed",
+        "NoLeader, NoSidecar, warning",
+        "Degraded, NoMemberServes LeaderSilent, failed",
+        "Degraded, ShardsUnowned, failed",
+        "Degraded, MemberDrained, warning"
+    })
+    void itFailsIfTheNodesAreUnreachableOrNobodyWorks(String state, String reason, String level) throws IOException {
+        givenAHealthyInstallation();
+        answer("get-groups.groupmembership.io", group(state, reason, LONG_AGO));
+
+        GmRun run = check();
+
+        assertThat(run.out()).containsPattern(level + " +group shop/web: " + state + ".*: the details");
+        assertThat(run.exitCode()).isEqualTo(level.equals("failed") ? ExitCode.ERROR : ExitCode.OK);
+    }
+
+    @Test
+    void aHandoverOnlyWarnsAndManyWarningsHideNoFailure() throws IOException {
+        givenAHealthyInstallation();
+        String handovers =
+                group("Unavailable", "LeaderNotReady", "2999-01-01T00:00:00Z").repeat(11);
+        answer("get-groups.groupmembership.io", handovers);
+        assertThat(check().exitCode()).isEqualTo(ExitCode.OK);
+
+        answer("get-groups.groupmembership.io", handovers + group("Down", "Crashing", LONG_AGO));
+        assertThat(check().out()).contains("failed   group shop/web: Down (Crashing)", "2 more groups");
+    }
+
+    @Test
+    void eachWorkloadThatCouldNotCallTheWebhookGetsItsRemedy() throws IOException {
+        givenAHealthyInstallation();
+        answer("get-events", """
+                ReplicaSet|shop/web|FAILURE
+                ReplicaSet|shop/recovered|FAILURE
+                ReplicaSet|shop/deleted|FAILURE
+                ReplicaSet|shop/large|FAILURE
+                ReplicaSet|shop/large|exceeded quota
+                StatefulSet|shop/db|FAILURE
+                DaemonSet|shop/logs|FAILURE
+                Job|shop/report|FAILURE
+                """.replace("FAILURE", "failed calling webhook \"inject.groupmembership.io\""));
+        answer("get-replicaset", "shop/web|2|10\nshop/recovered|3|3\nshop/large|0|1\n");
+        answer("get-statefulset", "shop/db||1\n");
+        answer("get-daemonset", "shop/logs|1|2\n");
+
+        GmRun run = check();
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
+        assertThat(run.out())
+                .contains("replicasets/status, run: kubectl annotate --overwrite replicaset -n shop web retry=")
+                .contains("end the back-off: kubectl annotate --overwrite statefulset -n shop db retry=")
+                .contains("end the back-off: kubectl annotate --overwrite daemonset -n shop logs retry=")
+                .contains("the Job tries again within a minute")
+                .doesNotContain("pod template", "recovered", "deleted", "large");
+    }
+
+    @Test
+    void aHealthyInstallationPasses() throws IOException {
+        givenAHealthyInstallation();
 
         GmRun run = check();
 
@@ -102,9 +179,11 @@ final class CheckKubernetesCommandTest {
                 shop/web-2|NotInjected|it has no TCP port
                 shop/web-1|JoinedWithoutSidecar|it is a member
                 """);
-        answer("get-events", "shop/web: admission webhook \"pods.groupmembership.io\" denied the request: no\n");
+        answer("get-events", "Job|shop/web|admission webhook \"pods.groupmembership.io\" denied the request: no\n");
         answer("get-deployments,statefulsets", "shop/web payments\nshop/mine \n");
-        answer("get-groups.groupmembership.io", "shop/web: NetworkPolicy a.b blocks it. To allow that, run: this\n");
+        answer(
+                "get-groups.groupmembership.io",
+                "shop/web\tDegraded\t \t \tNetworkPolicy a.b blocks it. To allow that, run: this\t1 pod is out\n");
 
         GmRun run = check();
 
@@ -119,7 +198,7 @@ final class CheckKubernetesCommandTest {
                 .contains("failed   the API server does not trust the webhook's certificate")
                 .contains("failed   cluster shop/demo: exceeded quota\n         -> kubectl describe gmc -n shop demo")
                 .contains("failed   group shop/web: NetworkPolicy a.b blocks it\n         -> To allow that, run: this")
-                .contains("warning  pods were refused in the last hour: shop/web: admission webhook")
+                .contains("warning  pods were refused in the last hour: job shop/web: admission webhook")
                 .contains("warning  the label groupmembership.io/group has no effect on shop/mine\n")
                 .contains("warning  not yet members: 1 pod whose application is not running: shop/web-0"
                         + " (ImagePullBackOff)\n         -> kubectl describe pod -n shop web-0")

@@ -104,7 +104,7 @@ class GroupStatusIT {
     void aHealthyGroupAndOneWhosePodNeverStarts() {
         awaitRow("web", "5 +\\d+ +web-0 .* 12/12 +5/5 +Healthy");
         awaitRow("jobs", "2 .* 2/2 +Healthy");
-        awaitRow("typo", "0 .* 0/1 +Down");
+        awaitRow("typo", "0 .* 0/1 +Down +NotStarted +\\S+");
         team.await(
                 "each member has shards",
                 () -> roster("web")
@@ -118,6 +118,21 @@ class GroupStatusIT {
                 .isEqualTo(team.kubectl("get", "pod/web-0", "-o", "jsonpath={.status.podIP}"));
         assertThat(show("web")).contains("web-0,web-1,web-2 + 2 more");
         assertThat(show("typo")).contains("NotStarted", "ErrImageNeverPull");
+        assertThatThrownBy(() -> owner.gm("check", "kubernetes"))
+                .hasMessageContaining("failed   group status-team/typo: Down (NotStarted)");
+    }
+
+    @Test
+    @Order(2)
+    void aRolloutIsHealthyUntilItIsStuck() {
+        team.apply(Manifests.deployment("api", "api", 1));
+        awaitRow("api", "1 .* 1/1 +Healthy");
+
+        team.apply(Manifests.deployment("api", "api", 1, "schedulingGates: [{name: example.com/never}]"));
+
+        awaitRow("api", "1 .* 1/2 +Healthy +PodsChanging +\\S+");
+        awaitRow("api", "1 .* 1/2 +Degraded +NotScheduled +\\S+");
+        team.kubectl("delete", "deployment/api");
     }
 
     @Test
@@ -191,7 +206,10 @@ class GroupStatusIT {
         platform.kubectl("annotate", "gmc/main", "groupmembership.io/paused=true");
         platform.kubectl("scale", "statefulset/main", "--replicas=0");
 
-        awaitRow("web", "\\d+ +\\S+ +\\S+ +\\?/5 +NodesUnreachable");
+        awaitRow("web", "\\d+ +\\S+ +\\S+ +\\?/5 +NodesUnreachable +NoNodeAnswers +\\S+");
+        team.awaitCondition("web", "Ready", "^Unknown NodesUnreachable");
+        assertThatThrownBy(() -> owner.gm("check", "kubernetes"))
+                .hasMessageContaining("failed   group status-team/web: NodesUnreachable (NoNodeAnswers)");
 
         JsonNode status = team.group("web").path("status");
         assertThat(status.path("leader").asText()).isEqualTo("web-2");
@@ -205,8 +223,8 @@ class GroupStatusIT {
     void withoutItsClusterItSaysSo() {
         platform.kubectl("delete", "gmc/main");
 
-        awaitRow("web", "\\S+ +0/5 +NoCluster");
-        awaitRow("jobs", "\\S+ +0/2 +NoCluster");
+        awaitRow("web", "\\S+ +0/5 +NoCluster +ClusterNotFound +\\S+");
+        awaitRow("jobs", "\\S+ +0/2 +NoCluster +ClusterNotFound +\\S+");
 
         assertThat(show("web")).doesNotContain("12/12");
         team.kubectl("delete", "deployment/job");

@@ -154,6 +154,11 @@ class NamespacesIT {
         greedy.close();
 
         awaitCondition("StrayData", "True NamespaceDeleted: .*teams-greedy");
+        // shards that nobody takes would fail the check
+        modest.kubectl("delete", "deployment", "web", "--cascade=foreground");
+        modest.await(
+                "the group is empty",
+                () -> modest.group("web").at("/status/state").asText().equals("Empty"));
         assertThat(shown(workstation.gm("check", "kubernetes")))
                 .contains("deleted namespaces still have data: teams-greedy");
         assertThat(gm("namespaces")).containsPattern("teams-greedy +86 ");

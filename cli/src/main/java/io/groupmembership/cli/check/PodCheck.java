@@ -1,0 +1,232 @@
+package io.groupmembership.cli.check;
+
+import static io.groupmembership.cli.check.KubernetesCheck.MAX_NAMED;
+import static io.groupmembership.cli.check.KubernetesCheck.firstNames;
+
+import io.groupmembership.cli.kubernetes.Kubectl;
+import io.groupmembership.cli.show.Plural;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Checks whether labelled pods are created, get their sidecar and start. */
+final class PodCheck {
+    private static final String SIDECAR = "groupmembership";
+
+    /** Their controllers back off for up to 1,000 s, but try again as soon as the object changes. */
+    private static final Set<String> SLOW_TO_RETRY = Set.of("replicaset", "statefulset", "daemonset");
+
+    private final Kubectl kubectl;
+    private final List<Finding> findings;
+
+    /** @param findings the list to which the check adds its findings */
+    PodCheck(Kubectl kubectl, List<Finding> findings) {
+        this.kubectl = kubectl;
+        this.findings = findings;
+    }
+
+    void run() {
+        checkPods();
+        checkRefusedPods();
+        checkLabelsWithoutEffect();
+    }
+
+    /**
+     * A pod with the label.
+     *
+     * @param waitsFor why its first waiting container waits; empty if none does
+     * @param joins the group that its sidecar joins
+     */
+    private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins) {
+        private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
+                + "|{.spec.initContainers[*].name}|{.status.initContainerStatuses[*].state.waiting.reason}"
+                + " {.status.containerStatuses[*].state.waiting.reason}"
+                + "|{.metadata.labels.groupmembership\\.io/group}"
+                + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
+                + "{\"\\n\"}{end}";
+
+        static Pod parse(String line) {
+            String[] fields = line.split("[|]", -1);
+            return new Pod(
+                    fields[0],
+                    List.of(fields[1].split(" ", -1)).contains(SIDECAR),
+                    fields[2].strip().replaceFirst(" .*", ""),
+                    fields[3],
+                    fields[4]);
+        }
+
+        String describe() {
+            return "kubectl describe pod -n " + name.replace('/', ' ');
+        }
+    }
+
+    /** Finds pods with the label that are not members, or can't lead. */
+    private void checkPods() {
+        List<Pod> pods = kubectl.run("get", "pods", "--all-namespaces", "-l", "groupmembership.io/group", "-o", Pod.FORMAT)
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(Pod::parse)
+                .toList();
+        List<Pod> waiting =
+                pods.stream().filter(pod -> !pod.waitsFor().isEmpty()).toList();
+        if (!waiting.isEmpty()) {
+            findings.add(Finding.warning(
+                    "not yet members: " + Plural.of(waiting.size(), "pod") + " whose application is not running: "
+                            + firstNames(waiting.stream()
+                                    .map(pod -> pod.name() + " (" + pod.waitsFor() + ")")
+                                    .toList()),
+                    waiting.getFirst().describe()));
+        }
+        pods.stream()
+                .filter(pod -> pod.hasSidecar() && !pod.joins().equals(pod.label()))
+                .limit(MAX_NAMED)
+                .map(pod -> Finding.failed(
+                        pod.name() + " is not a member: its label was changed from " + pod.joins() + " to "
+                                + pod.label(),
+                        "change the label back, or create the pod again"))
+                .forEach(findings::add);
+        checkPodsWithoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
+    }
+
+    /**
+     * Reports labelled pods without a sidecar. The operator's last event about such a pod says whether it has joined,
+     * or why not.
+     */
+    private void checkPodsWithoutSidecar(List<Pod> pods) {
+        if (pods.isEmpty()) {
+            findings.add(Finding.ok("every pod with the label groupmembership.io/group has a sidecar"));
+            return;
+        }
+        Map<String, String> refusals = new HashMap<>();
+        kubectl.run(
+                        "get",
+                        "events.v1.",
+                        "--all-namespaces",
+                        "--field-selector",
+                        "involvedObject.kind=Pod,reportingComponent=operator.groupmembership.io",
+                        "--sort-by=.eventTime",
+                        "-o",
+                        "jsonpath={range .items[*]}{.involvedObject.namespace}/{.involvedObject.name}|{.reason}|{.message}{\"\\n\"}{end}")
+                .lines()
+                .map(line -> line.split("[|]", 3))
+                .filter(event -> event.length == 3)
+                .forEach(event ->
+                        refusals.compute(event[0], (_, _) -> event[1].equals("NotInjected") ? event[2] : null));
+        pods.stream()
+                .filter(pod -> refusals.containsKey(pod.name()))
+                .limit(MAX_NAMED)
+                .map(pod -> Finding.failed(pod.name() + ": " + refusals.get(pod.name()), pod.describe()))
+                .forEach(findings::add);
+        List<String> others = pods.stream()
+                .map(Pod::name)
+                .filter(name -> !refusals.containsKey(name))
+                .toList();
+        if (!others.isEmpty()) {
+            findings.add(Finding.warning(
+                    "no sidecar, and so never the lead, for " + Plural.of(others.size(), "pod") + ": "
+                            + firstNames(others),
+                    "only a pod that is created with the label gets a sidecar: label the pod template"));
+        }
+    }
+
+    /** @param name NAMESPACE/NAME of the workload whose pod was refused */
+    private record Refusal(String kind, String name, String message) {
+        String workload() {
+            return kind + " " + name;
+        }
+    }
+
+    /** Reports pods that were refused. The controller of a refused pod has an event with the reason, for an hour. */
+    private void checkRefusedPods() {
+        SequencedMap<String, Refusal> latest = new LinkedHashMap<>();
+        kubectl.run(
+                        "get",
+                        "events",
+                        "--all-namespaces",
+                        "--field-selector",
+                        "reason=FailedCreate",
+                        "--sort-by=.lastTimestamp",
+                        "-o",
+                        "jsonpath={range .items[*]}{.involvedObject.kind}|{.involvedObject.namespace}/{.involvedObject.name}|{.message}{\"\\n\"}{end}")
+                .lines()
+                .map(line -> line.split("[|]", 3))
+                .filter(event -> event.length == 3)
+                .map(event -> new Refusal(event[0].toLowerCase(Locale.ROOT), event[1], event[2]))
+                .forEach(refusal -> latest.putFirst(refusal.workload(), refusal));
+        Map<String, Set<String>> lackingPods = new HashMap<>();
+        List<Finding> warnings = new ArrayList<>();
+        for (Refusal refusal : latest.values()) {
+            String what = refusal.workload() + ": " + refusal.message;
+            if (!refusal.message.contains("failed calling webhook \"inject.groupmembership.io\"")) {
+                if (refusal.message.contains("groupmembership.io")) {
+                    warnings.add(Finding.warning(
+                            "pods were refused in the last hour: " + what,
+                            "correct the pod template, if it is still so"));
+                }
+            } else if (!SLOW_TO_RETRY.contains(refusal.kind)) {
+                warnings.add(Finding.warning(
+                        "the webhook could not be called in the last hour for " + what,
+                        refusal.kind.equals("job")
+                                ? "once the webhook answers, the Job tries again within a minute"
+                                : retryAdvice(refusal)));
+            } else if (lackingPods
+                    .computeIfAbsent(refusal.kind, this::findLackingPods)
+                    .contains(refusal.name)) {
+                findings.add(Finding.failed(
+                        "pods are missing, and the webhook could not be called for " + what, retryAdvice(refusal)));
+            }
+        }
+        warnings.stream().limit(MAX_NAMED).forEach(findings::add);
+    }
+
+    private static String retryAdvice(Refusal refusal) {
+        return "once the webhook answers, "
+                + (refusal.kind.equals("replicaset")
+                        ? "the operator ends the back-off. If it is down, or may not patch replicasets/status, run"
+                        : "end the back-off")
+                + ": kubectl annotate --overwrite " + refusal.kind + " -n " + refusal.name.replace('/', ' ')
+                + " retry=$(date +%s)";
+    }
+
+    /** Returns the workloads of one kind that have fewer pods than they should. */
+    private Set<String> findLackingPods(String kind) {
+        String counts = kind.equals("daemonset")
+                ? "{.status.currentNumberScheduled}|{.status.desiredNumberScheduled}"
+                : "{.status.replicas}|{.spec.replicas}";
+        String format = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}|" + counts + "{\"\\n\"}{end}";
+        return kubectl.run("get", kind, "--all-namespaces", "-o", format)
+                .lines()
+                .map(line -> line.split("[|]", -1))
+                .filter(row -> row.length == 3 && Integer.parseInt("0" + row[1]) < Integer.parseInt("0" + row[2]))
+                .map(row -> row[0])
+                .collect(Collectors.toSet());
+    }
+
+    /** Finds controllers that have the label themselves, but not in their pod template: only labels on pods count. */
+    private void checkLabelsWithoutEffect() {
+        List<String> without = kubectl.run(
+                        "get",
+                        "deployments,statefulsets",
+                        "--all-namespaces",
+                        "-l",
+                        "groupmembership.io/group",
+                        "-o",
+                        "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
+                                + " {.spec.template.metadata.labels.groupmembership\\.io/group}{\"\\n\"}{end}")
+                .lines()
+                .filter(line -> line.endsWith(" "))
+                .map(String::strip)
+                .toList();
+        if (!without.isEmpty()) {
+            findings.add(Finding.warning(
+                    "the label groupmembership.io/group has no effect on " + firstNames(without),
+                    "add it to the pod template: spec.template.metadata.labels"));
+        }
+    }
+}
