@@ -2,6 +2,7 @@ package io.groupmembership.operator.group.status;
 
 import io.groupmembership.crds.GroupState;
 import io.groupmembership.crds.RevisionStatus;
+import io.groupmembership.operator.group.follow.MemberRun;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.group.trial.RevisionStateMachine;
 import io.groupmembership.operator.group.trial.TrialEvent;
@@ -94,7 +95,7 @@ public record WorkloadProblem(String reason, String message, String state, Optio
         if (pod == null) {
             return ofOperator("LeaderPodGone", "the pod" + name + " is gone, or has lost its label", state);
         }
-        if (!pod.run().map(MirroredMember::fingerprint).equals(Optional.of(leader.run()))) {
+        if (!MemberRun.isCurrent(leader, pod)) {
             return ofOperator("LeaderNotRunning", "a container" + name + " has ended", state);
         }
         if (reported.stream().anyMatch(problem -> problem.reason().equals("LeaderReplaced"))
