@@ -136,8 +136,8 @@ pid_t processes_start(const char *program, char **arguments, bool in_own_group);
 void processes_pass(pid_t pid, int signal);
 
 // These signal all descendants of the launcher, or only its children. They return false if one of them may not be signalled.
-// group is that of the command if it has its own, and otherwise 0.
-bool processes_ask(pid_t group, int signal, bool only_children);
+// group is that of the command if it has its own, and otherwise 0. except is a process that has had the signal, or 0.
+bool processes_ask(pid_t group, int signal, bool only_children, pid_t except);
 bool processes_kill(pid_t group);
 
 // Whether all processes that were asked last have ended.
@@ -164,6 +164,8 @@ struct run {
     int exit_code;
     int stop_signal;
     bool only_first;
+    // whether the first process got the stop signal before the stop began
+    bool first_was_asked;
     int64_t terminate_at;
     int64_t kill_at;
     // whether the last signals were refused for a process

@@ -178,10 +178,16 @@ static void pass_signal(int signals) {
         ending = true;
         ended_by = run.phase == RUNNING ? 0 : (int)info.ssi_signo;
     }
-    if (run.phase == IN_HOOK && (int)info.ssi_signo == run.stop_signal) {
+    bool is_stop_signal = (int)info.ssi_signo == run.stop_signal;
+    if (run.phase == TERMINATING && is_stop_signal) {
+        // the command has had it, and many programs abort at a second one
+        return;
+    }
+    if (run.phase == IN_HOOK && is_stop_signal) {
         // if it were only passed on, a second one would follow the hook
         send_stop_signal();
     } else if (run.phase != STANDBY && run.exit_code == NO_EXIT_CODE) {
+        run.first_was_asked |= is_stop_signal && asks_to_end(&info);
         processes_pass(run.pid, (int)info.ssi_signo);
     }
 }

@@ -156,7 +156,7 @@ void processes_pass(pid_t pid, int signal) {
     }
 }
 
-bool processes_ask(pid_t group, int signal, bool only_children) {
+bool processes_ask(pid_t group, int signal, bool only_children, pid_t except) {
     free(asked.all);
     // list first: what a process starts in order to shut down must not get the signal
     asked = descendants(only_children);
@@ -166,7 +166,8 @@ bool processes_ask(pid_t group, int signal, bool only_children) {
     }
     bool allowed = true;
     for (size_t i = 0; i < asked.count; i++) {
-        allowed &= is_allowed(asked.all[i], group != 0 && getpgid(asked.all[i]) == group ? 0 : signal);
+        bool has_signal = asked.all[i] == except || (group != 0 && getpgid(asked.all[i]) == group);
+        allowed &= is_allowed(asked.all[i], has_signal ? 0 : signal);
     }
     return allowed;
 }

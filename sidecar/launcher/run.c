@@ -17,12 +17,15 @@ void run_start(struct run *run, const char *program, char **arguments, bool in_o
     run->phase = RUNNING;
     run->exit_code = NO_EXIT_CODE;
     run->forbidden = false;
+    run->first_was_asked = false;
     run->pid = processes_start(program, arguments, in_own_group);
     run->group = in_own_group ? run->pid : 0;
 }
 
 static void ask(struct run *run) {
-    run->forbidden = !processes_ask(run->only_first ? 0 : run->group, run->stop_signal, run->only_first);
+    pid_t except = run->first_was_asked && run->exit_code == NO_EXIT_CODE ? run->pid : 0;
+    pid_t group = run->only_first || except != 0 ? 0 : run->group;
+    run->forbidden = !processes_ask(group, run->stop_signal, run->only_first, except);
 }
 
 void run_stop(struct run *run) {

@@ -297,21 +297,41 @@ class LauncherIT {
     }
 
     @Test
-    void aCommandThatLostTheLeadHalfwayIsNoSuccess() throws Exception {
+    void aCommandThatLostTheLeadHalfwayIsNoSuccessAndGetsNoSecondSigterm() throws Exception {
         Group group = new Group(cluster, "halfway").withPolicy(ENDLESS);
-        // it exits with 0 only at the second SIGTERM, so the launcher gets its own while the command still stops
+        // it exits with 0 only at SIGWINCH, which is delivered after a pending SIGTERM because its number is higher
         Pod a = pod(
                 group,
                 "a",
-                "trap 'trap \"exit 0\" TERM; tell stops' TERM; work",
+                "trap 'tell stops' TERM; trap 'exit 0' WINCH; work",
                 Map.of("GM_WHILE_LEADER", "true", "GM_STOP_TIME", "60s"));
         awaitLines("a runs");
         drain(group, "a", true);
         awaitLines("a runs", "stops");
 
         Signal.TERM.to(a.launcher.pid());
+        Signal.WINCH.to(a.launcher.pid());
 
         assertThat(exitCode(a.launcher)).isEqualTo(128 + 15);
+        assertThat(read("lines")).containsExactly("a runs", "stops");
+    }
+
+    @Test
+    void aDrainAfterTheDeletionSignalsOnlyTheOtherProcesses() throws Exception {
+        Group group = new Group(cluster, "deleted").withPolicy(ENDLESS);
+        Pod a = pod(
+                group,
+                "a",
+                "trap 'tell stops' TERM; (trap 'tell child stops; exit 0' TERM; work) & until wait; do :; done",
+                Map.of("GM_WHILE_LEADER", "true", "GM_STOP_TIME", "60s"));
+        awaitLines("a runs");
+        Signal.TERM.to(a.launcher.pid());
+        awaitLines("a runs", "stops");
+
+        drain(group, "a", true);
+
+        assertThat(exitCode(a.launcher)).isZero();
+        assertThat(read("lines")).containsExactly("a runs", "stops", "child stops");
     }
 
     @Test

@@ -9,6 +9,7 @@ public enum Signal {
     STOP,
     CONT,
     TERM,
+    WINCH,
     KILL;
 
     public void to(long pid) throws IOException, InterruptedException {
