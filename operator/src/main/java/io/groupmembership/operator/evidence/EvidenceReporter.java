@@ -60,7 +60,8 @@ public final class EvidenceReporter implements AutoCloseable {
         this.pods = pods;
         this.mirror = mirror;
         this.nodes = new EvidenceClient(new AnyNodeClient(http, nodes));
-        this.changed = new PodCheckQueue("gm-evidence-" + mirror.cluster(), pods, mirror, _ -> true, this::check);
+        this.changed = new PodCheckQueue(
+                "gm-evidence-" + mirror.cluster(), pods, mirror, group -> mirror.podsOf(group).stream(), this::check);
     }
 
     public void start() {

@@ -16,7 +16,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Checks pods after they or the views of their groups have changed. Everything that changes within
@@ -30,7 +31,7 @@ final class PodCheckQueue implements AutoCloseable {
     private final GroupMirror mirror;
     private final SlimInformer.Listener<PodInfo> podListener;
     private final Consumer<GroupKey> viewListener;
-    private final Predicate<PodInfo> dependsOnView;
+    private final Function<GroupKey, Stream<PodInfo>> affectedByView;
     private final Consumer<List<UUID>> check;
     private final ScheduledExecutorService executor;
 
@@ -42,18 +43,18 @@ final class PodCheckQueue implements AutoCloseable {
 
     /**
      * @param name the name of the thread
-     * @param dependsOnView the pods to check when the view of their group changes
+     * @param affectedByView the pods to check when the view of their group changes
      * @param check gets the pods to check, some of which may be gone
      */
     PodCheckQueue(
             String name,
             PodCache pods,
             GroupMirror mirror,
-            Predicate<PodInfo> dependsOnView,
+            Function<GroupKey, Stream<PodInfo>> affectedByView,
             Consumer<List<UUID>> check) {
         this.pods = pods;
         this.mirror = mirror;
-        this.dependsOnView = dependsOnView;
+        this.affectedByView = affectedByView;
         this.check = check;
         this.podListener =
                 (before, after) -> after.or(() -> before).map(PodInfo::uid).ifPresent(changed::add);
@@ -72,10 +73,7 @@ final class PodCheckQueue implements AutoCloseable {
     private void checkBatch() {
         for (GroupKey group : List.copyOf(changedGroups)) {
             changedGroups.remove(group);
-            mirror.podsOf(group).stream()
-                    .filter(dependsOnView)
-                    .map(PodInfo::uid)
-                    .forEach(changed::add);
+            affectedByView.apply(group).map(PodInfo::uid).forEach(changed::add);
         }
         List<UUID> due = List.copyOf(changed);
         if (due.isEmpty()) {

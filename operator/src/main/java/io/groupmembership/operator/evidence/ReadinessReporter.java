@@ -6,6 +6,7 @@ import io.groupmembership.operator.group.GroupMirror;
 import io.groupmembership.operator.group.follow.GroupKey;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.node.AnyNodeClient;
+import io.groupmembership.operator.pod.DrainOwner;
 import io.groupmembership.operator.pod.JoinMethod;
 import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
@@ -23,8 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>A sidecar with a check reports readiness itself. The sidecar of a terminating pod learns of the end only after the
  * application, and would inherit work until then. So such a pod is marked, which takes its shards, and drained unless
  * it leads: a drain would stop the leader's command without its hook and its grace period.
+ *
+ * <p>The operator undoes only its own drains. It becomes the {@link DrainOwner} before it drains, and stays so until
+ * the nodes have confirmed the undo. So it may end at any point, and the next operator continues.
  */
 public final class ReadinessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessReporter.class);
@@ -46,11 +50,8 @@ public final class ReadinessReporter implements AutoCloseable {
     private final AnyNodeClient node;
     private final PodCheckQueue changed;
 
-    /**
-     * Whether the annotation has drained a pod's member, until that is undone. A drain that somebody else has
-     * asked for must stay. A pod is missing until it has been seen as a member.
-     */
-    private final Map<UUID, Boolean> drains = new ConcurrentHashMap<>();
+    /** The pods that were checked as members, so that most views cost nothing. The checks' thread uses this. */
+    private final Set<UUID> seen = new HashSet<>();
 
     /**
      * The terminating pods that were reported, so that later views cost no request. Only the thread of {@link #changed}
@@ -69,16 +70,21 @@ public final class ReadinessReporter implements AutoCloseable {
         this.pods = pods;
         this.mirror = mirror;
         this.node = new AnyNodeClient(http, nodes);
-        // ignores groups without such pods, however often their views change
-        this.changed = new PodCheckQueue(
-                "gm-readiness-" + mirror.cluster(),
-                pods,
-                mirror,
-                pod -> pod.leadsWhenReady()
+        this.changed =
+                new PodCheckQueue("gm-readiness-" + mirror.cluster(), pods, mirror, this::affectedByView, this::check);
+    }
+
+    private Stream<PodInfo> affectedByView(GroupKey group) {
+        List<PodInfo> all = mirror.podsOf(group);
+        Map<UUID, MirroredMember> members = all.isEmpty() ? Map.of() : mirror.podMembers(group);
+        return all.stream()
+                .filter(pod -> pod.leadsWhenReady()
                         || pod.status().drained()
                         || pod.status().terminating()
-                        || !drains.containsKey(pod.uid()),
-                this::check);
+                        || !seen.contains(pod.uid())
+                        || DrainOwner.of(pod) != DrainOwner.NONE
+                        || (members.containsKey(pod.uid())
+                                && members.get(pod.uid()).isDrained()));
     }
 
     public void start() {
@@ -86,12 +92,17 @@ public final class ReadinessReporter implements AutoCloseable {
     }
 
     private void check(List<UUID> uids) {
+        if (!mirror.knowsAllGroups()) {
+            changed.checkAgain(uids);
+            return;
+        }
         Map<GroupKey, Map<UUID, MirroredMember>> members = new HashMap<>();
         for (UUID uid : uids) {
             try {
-                Optional<PodInfo> pod = pods.byUid(uid);
+                Optional<PodInfo> pod =
+                        pods.byUid(uid).filter(one -> one.cluster().stream().allMatch(mirror.cluster()::equals));
                 if (pod.isEmpty()) {
-                    drains.remove(uid);
+                    seen.remove(uid);
                     terminating.remove(uid);
                     refused.remove(uid);
                     continue;
@@ -99,9 +110,15 @@ public final class ReadinessReporter implements AutoCloseable {
                 GroupKey group = new GroupKey(pod.get().namespace(), pod.get().group());
                 MirroredMember member =
                         members.computeIfAbsent(group, mirror::podMembers).get(uid);
-                if (member != null && !pod.get().status().terminating()) {
+                if (member == null) {
+                    // the sidecar may bring an earlier release's drain into its next membership
+                    if (pod.get().status().drained() && DrainOwner.of(pod.get()) == DrainOwner.NONE) {
+                        mirror.recordDrainOwner(pod.get(), DrainOwner.OPERATOR);
+                    }
+                } else if (!pod.get().status().terminating()) {
                     report(group, member, pod.get());
-                } else if (member != null && needsReportOfEnd(group, member, pod.get())) {
+                    seen.add(uid);
+                } else if (needsReportOfEnd(group, member, pod.get())) {
                     reportEnd(group, member, pod.get());
                     terminating.add(uid);
                 }
@@ -170,34 +187,47 @@ public final class ReadinessReporter implements AutoCloseable {
     }
 
     private void report(GroupKey group, MirroredMember member, PodInfo pod) throws IOException, InterruptedException {
-        boolean checked = pod.lead().checked();
-        boolean ours = drains.computeIfAbsent(pod.uid(), _ -> wasDrainedByAnnotation(member, pod))
-                || (pod.status().drained() && !member.isDrained());
+        boolean wantsDrain = pod.status().drained();
+        DrainOwner owner = drainOwner(member, pod);
+        if (wantsDrain && owner != DrainOwner.of(pod)) {
+            // the pod's change causes the next check
+            mirror.recordDrainOwner(pod, owner);
+            return;
+        }
+        // an undo is sent even if the view shows no drain, because the view may be behind
+        boolean undoes = !wantsDrain && owner == DrainOwner.OPERATOR;
         Map<String, Boolean> fields = new TreeMap<>();
-        if (!checked && member.isReady() != pod.readyToLead()) {
+        if (!pod.lead().checked() && (undoes || member.isReady() != pod.readyToLead())) {
             fields.put("ready", pod.readyToLead());
         }
-        if (pod.status().drained() ? !member.isDrained() : ours) {
-            fields.put("drained", pod.status().drained());
+        if (undoes || (wantsDrain && !member.isDrained())) {
+            fields.put("drained", wantsDrain);
         }
-        // also if the request gets no answer
-        drains.put(pod.uid(), ours);
-        if (!fields.isEmpty()) {
-            updateMember(group, member, fields);
+        boolean isConfirmed = !fields.isEmpty() && updateMember(group, member, fields) == 200;
+        mirror.recordDrainOwner(pod, undoes && isConfirmed ? DrainOwner.NONE : owner);
+    }
+
+    /** Decides who owns the drain that the member has, or is about to get. */
+    private DrainOwner drainOwner(MirroredMember member, PodInfo pod) {
+        DrainOwner recorded = DrainOwner.of(pod);
+        if (!member.isDrained()) {
+            return pod.status().drained() || recorded == DrainOwner.OPERATOR ? DrainOwner.OPERATOR : DrainOwner.NONE;
         }
-        drains.put(pod.uid(), ours && pod.status().drained());
+        if (recorded != DrainOwner.NONE) {
+            return recorded;
+        }
+        return wasDrainedByEarlierRelease(member, pod) ? DrainOwner.OPERATOR : DrainOwner.OTHER;
     }
 
     /**
-     * Whether an earlier operator drained the member because of the annotation. Only the annotation makes a pod without
-     * a check or {@code lead: ready} not ready.
+     * Operators up to 0.4.0 recorded no owner, but reported a pod without a check as not ready when they drained it.
+     * Without {@code lead: ready}, that identifies their drain even if the annotation was removed during the upgrade.
      */
-    private static boolean wasDrainedByAnnotation(MirroredMember member, PodInfo pod) {
-        return pod.status().drained()
-                || (member.isDrained()
-                        && !member.isReady()
-                        && !pod.leadsWhenReady()
-                        && !pod.lead().checked());
+    private boolean wasDrainedByEarlierRelease(MirroredMember member, PodInfo pod) {
+        if (pod.lead().checked()) {
+            return pod.status().drained();
+        }
+        return !member.isReady() && (pod.status().drained() || !(pod.leadsWhenReady() || seen.contains(pod.uid())));
     }
 
     /**

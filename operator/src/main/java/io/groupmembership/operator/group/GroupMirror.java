@@ -34,6 +34,7 @@ import io.groupmembership.operator.group.traffic.LeaderLabelTask;
 import io.groupmembership.operator.group.trial.TrialTask;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.node.AnyNodeClient;
+import io.groupmembership.operator.pod.DrainOwner;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.View;
@@ -46,6 +47,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -86,6 +88,7 @@ public final class GroupMirror implements AutoCloseable {
     private final MirrorMetrics metrics;
     private final WriteScheduler scheduler;
     private final GroupApiClient api;
+    private final PodPatcher patcher;
     private final PolicySyncTask policyTask;
     private final EndpointSliceTask sliceTask;
     private final GroupStatusTask statusTask;
@@ -128,6 +131,7 @@ public final class GroupMirror implements AutoCloseable {
         this.follower = new ClusterFollower(cluster.key().toString(), nodes, http, new FollowerListener());
         this.scheduler = new WriteScheduler("gm-mirror-" + cluster.key(), this::prepareRound);
         this.api = new GroupApiClient(new AnyNodeClient(http, nodes, GroupApiClient.MAX_BYTES));
+        this.patcher = new PodPatcher(kubernetes);
         this.policyTask = new PolicySyncTask(cluster, cache, api, metrics, this::onStatusChanged);
         ShardSyncTask shardTask = new ShardSyncTask(cluster, cache, api, this::onStatusChanged);
         this.removalTask = new RemovalEventTask(cluster, cache, api, events);
@@ -161,6 +165,11 @@ public final class GroupMirror implements AutoCloseable {
         this.removals = scheduler.addQueue("removal", new WorkQueue<>(cache.eventWrites(), REMOVALS), removalTask);
         LeaderLabelTask labelTask = new LeaderLabelTask(cluster.key(), cache, follower, kubernetes, metrics);
         this.labels = scheduler.addQueue("leader-label", new WorkQueue<>(cache.labelWrites(), LABELS), labelTask);
+        WriteScheduler.Queue<ClusterKey> formerLeaders = scheduler.addQueue(
+                "former-leaders",
+                new WorkQueue<>(cache.labelWrites(), LABELS),
+                _ -> labelTask.findVanished(labels::markChanged));
+        formerLeaders.markChanged(cluster.key());
         WriteScheduler.Queue<GroupKey> shards = scheduler.addQueue(
                 "shards", new WorkQueue<>(new WriteRateLimiter(POLICIES_PER_SECOND), SHARDS), shardTask);
         scheduler
@@ -177,7 +186,7 @@ public final class GroupMirror implements AutoCloseable {
                 memberHealth,
                 policyTask,
                 api,
-                new PodPatcher(kubernetes),
+                patcher,
                 new GroupWriter(kubernetes),
                 events,
                 clock,
@@ -262,6 +271,13 @@ public final class GroupMirror implements AutoCloseable {
     /** Asks the nodes for the group's leader, and for the member that is this pod. The mirror may be behind. */
     public Optional<View> latestViewOf(GroupKey group, UUID pod) throws IOException, InterruptedException {
         return api.viewOf(group, pod);
+    }
+
+    /** Labels the pod, unless it has that label or has changed since it was read. */
+    public void recordDrainOwner(PodInfo pod, DrainOwner owner) {
+        if (owner != DrainOwner.of(pod)) {
+            patcher.patchIfUnchanged(pod, owner.asLabel(), Map.of());
+        }
     }
 
     /** Whether this member leads in the last known view. */

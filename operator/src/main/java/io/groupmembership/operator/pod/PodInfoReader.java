@@ -28,14 +28,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a pod to its {@link PodInfo}. Stores texts that many pods share only once. */
-final class PodInfoReader {
+public final class PodInfoReader {
     private PodInfoReader() {}
 
     /**
      * @param zones finds the zone of a machine, for a pod without the label
      * @throws IllegalArgumentException if the pod's UID is not a UUID: a static pod, which no webhook has seen
      */
-    static PodInfo read(Pod pod, UnaryOperator<String> zones) {
+    public static PodInfo read(Pod pod, UnaryOperator<String> zones) {
         ObjectMeta metadata = pod.getMetadata();
         PodSpec spec = pod.getSpec() == null ? new PodSpec() : pod.getSpec();
         PodStatus status = pod.getStatus() == null ? new PodStatus() : pod.getStatus();

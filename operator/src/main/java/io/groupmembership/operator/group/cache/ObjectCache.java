@@ -17,12 +17,14 @@ import io.groupmembership.operator.group.slice.ServiceInfoReader;
 import io.groupmembership.operator.group.slice.SliceCodec;
 import io.groupmembership.operator.group.slice.SliceInfo;
 import io.groupmembership.operator.informer.SlimInformer;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.injection.placement.ClusterBinding;
 import io.groupmembership.operator.injection.placement.PodNamespace;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodCache;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.operator.pod.PodInfoReader;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,8 @@ public final class ObjectCache implements AutoCloseable {
     private static final Comparator<GroupObject> OLDEST_FIRST =
             Comparator.comparing(GroupObject::createdAt).thenComparing(GroupObject::name);
 
+    private final KubernetesClient kubernetes;
+    private final WatchedNamespaces watched;
     private final PodCache pods;
     private final SlimInformer<Group, GroupObject> groups;
     private final SlimInformer<Service, ServiceInfo> services;
@@ -90,6 +94,8 @@ public final class ObjectCache implements AutoCloseable {
 
     /** @param pods the caller starts it after this, and closes it */
     public ObjectCache(KubernetesClient kubernetes, WatchedNamespaces watched, PodCache pods) {
+        this.kubernetes = kubernetes;
+        this.watched = watched;
         this.pods = pods;
         this.groups = new SlimInformer<>(
                 watched.select(kubernetes.resources(Group.class), all -> all), GroupObject::of, Group::new);
@@ -177,6 +183,14 @@ public final class ObjectCache implements AutoCloseable {
     /** The pods of a group that have the leader's label. */
     public Stream<PodInfo> labelledAsLeader(GroupKey group) {
         return labelledPods.of(group).stream().flatMap(uid -> pods.byUid(uid).stream());
+    }
+
+    /** Asks the API server for pods with a leader's label but no group's label, which no informer shows. */
+    public List<PodInfo> fetchLeadersWithoutGroup() {
+        String selector = MemberPod.LEADER_LABEL + ",!" + MemberPod.GROUP_LABEL;
+        return watched.list(kubernetes.pods(), all -> all.withLabelSelector(selector)).stream()
+                .map(pod -> PodInfoReader.read(pod, _ -> ""))
+                .toList();
     }
 
     /** Whether a pod of the group has a trial, is drained because of one, or hands over when it is unready. */

@@ -17,17 +17,17 @@ public record PodPatcher(KubernetesClient kubernetes) {
 
     /** An empty value removes a label or an annotation. */
     public void label(PodInfo pod, Map<String, String> labels, Map<String, String> annotations) {
-        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
+        patch(pod, labels, annotations, JsonNodeFactory.instance.objectNode());
+    }
+
+    /** Sets labels and annotations, but only if the pod has not changed since it was read. */
+    public void patchIfUnchanged(PodInfo pod, Map<String, String> labels, Map<String, String> annotations) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode().put("resourceVersion", pod.resourceVersion());
+        patch(pod, labels, annotations, metadata);
+    }
+
+    private void patch(PodInfo pod, Map<String, String> labels, Map<String, String> annotations, ObjectNode metadata) {
         labels.forEach((key, value) -> metadata.withObjectProperty("labels").put(key, value.isEmpty() ? null : value));
-        patch(pod, annotations, metadata);
-    }
-
-    /** Sets annotations, but only if the pod has not changed since it was read. */
-    public void annotate(PodInfo pod, Map<String, String> annotations) {
-        patch(pod, annotations, JsonNodeFactory.instance.objectNode().put("resourceVersion", pod.resourceVersion()));
-    }
-
-    private void patch(PodInfo pod, Map<String, String> annotations, ObjectNode metadata) {
         metadata.put("uid", pod.uid().toString());
         annotations.forEach(
                 (key, value) -> metadata.withObjectProperty("annotations").put(key, value.isEmpty() ? null : value));

@@ -18,6 +18,7 @@ import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.PodInfo;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -72,6 +73,16 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                 : Stream.concat(before.stream(), after.stream())
                         .filter(this::isOwn)
                         .map(ObjectCache::groupOf);
+    }
+
+    /** Looks for leaders that lost their group's label before this task began, and reports their groups. */
+    public Decision findVanished(Consumer<GroupKey> needsTurn) {
+        return new Decision.Write(() -> {
+            cache.fetchLeadersWithoutGroup().stream()
+                    .flatMap(pod -> onPodChanged(Optional.of(pod), Optional.empty()))
+                    .forEach(needsTurn);
+            return Outcome.DONE;
+        });
     }
 
     private boolean isOwn(PodInfo pod) {

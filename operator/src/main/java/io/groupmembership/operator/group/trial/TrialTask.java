@@ -21,6 +21,7 @@ import io.groupmembership.operator.group.sync.PolicyState;
 import io.groupmembership.operator.group.sync.PolicySyncTask;
 import io.groupmembership.operator.group.trial.TrialDecision.Step;
 import io.groupmembership.operator.kubernetes.ClusterKey;
+import io.groupmembership.operator.pod.DrainOwner;
 import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.protocol.api.Policy;
 import java.time.Duration;
@@ -129,7 +130,8 @@ public record TrialTask(
                 });
             case Step.Annotate step ->
                 new Decision.Write(() -> {
-                    patcher.annotate(step.pod(), Map.of(step.key(), step.value()));
+                    patcher.patchIfUnchanged(
+                            step.pod(), missingDrainOwner(step.pod()), Map.of(step.key(), step.value()));
                     return Outcome.REQUEUE;
                 });
             case Step.MoveLead(PodInfo pod, Optional<TrialEvent> report) ->
@@ -144,6 +146,13 @@ public record TrialTask(
             case Step.Nothing(boolean needsRecheck) ->
                 needsRecheck && !pods.isEmpty() ? RECHECK_SOON : Decision.Nothing.NO_RECHECK;
         };
+    }
+
+    /** An earlier release's drain needs its owner before the annotation goes, which is the only sign of it. */
+    private static Map<String, String> missingDrainOwner(PodInfo pod) {
+        return pod.lead().drainedForTrial() && DrainOwner.of(pod) == DrainOwner.NONE
+                ? DrainOwner.OPERATOR.asLabel()
+                : Map.of();
     }
 
     private List<LeaderCandidate> candidates(GroupKey group, MirroredGroups groups) {
