@@ -1,5 +1,6 @@
 package io.groupmembership.operator.evidence;
 
+import io.groupmembership.operator.group.follow.MemberRun;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
@@ -106,7 +107,7 @@ final class EvidenceDecision {
         if (member.run() == 0
                 || pod.status().terminating()
                 || !member.podUid().equals(Optional.of(pod.uid()))
-                || pod.run().map(MirroredMember::fingerprint).equals(Optional.of(member.run()))) {
+                || MemberRun.isCurrent(member, pod)) {
             return Optional.empty();
         }
         Optional<ContainerState.Terminated> end = pod.containers()

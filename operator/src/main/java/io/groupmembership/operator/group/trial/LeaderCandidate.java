@@ -1,6 +1,7 @@
 package io.groupmembership.operator.group.trial;
 
 import io.groupmembership.crds.RevisionStatus;
+import io.groupmembership.operator.group.follow.MemberRun;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.pod.ContainerInfo;
@@ -52,9 +53,7 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
         return pod.shouldBeMember()
                 && answers
                 && pod.run().isPresent()
-                && member.filter(one -> one.run() == 0
-                                || one.run()
-                                        == MirroredMember.fingerprint(pod.run().orElseThrow()))
+                && member.filter(one -> one.run() == 0 || MemberRun.isCurrent(one, pod))
                         .filter(one -> pod.lead().drainedForTrial()
                                 || !(one.isDrained() || pod.status().drained()))
                         .isPresent();
