@@ -6,6 +6,8 @@ metadata:
   name: shared
 spec:
   replicas: 3
+  # keeps applications from preempting the GM nodes; the operator's installation creates this class
+  scheduling: {priorityClassName: groupmembership}
   allowedNamespaces:
     from: Selector
     selector:

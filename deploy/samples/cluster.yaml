@@ -5,6 +5,8 @@ metadata:
   name: demo
 spec:
   replicas: 3
+  # keeps applications from preempting the GM nodes; the operator's installation creates this class
+  scheduling: {priorityClassName: groupmembership}
   storage:
     size: 1Gi
   # how members are monitored: one that misses three heartbeats in a row is removed

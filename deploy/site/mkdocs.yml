@@ -31,6 +31,7 @@ nav:
       - Pods: docs/pods.md
       - Make a chart highly available: docs/charts.md
       - Services: docs/services.md
+      - Service meshes: docs/meshes.md
       - Members outside Kubernetes: docs/outside-kubernetes.md
       - My pod does not join: docs/pod-does-not-join.md
   - Run on machines:

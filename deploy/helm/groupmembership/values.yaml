@@ -33,6 +33,11 @@ rbac:
   # false leaves out all roles and bindings. Then create those that helm template prints with true, also at each upgrade.
   create: true
 
+priorityClass:
+  # Creates the PriorityClass groupmembership, which keeps applications from preempting the operator and the webhook.
+  # Both use it, unless their priorityClassName names another.
+  create: true
+
 operator:
   replicas: 2
   # More environment variables, as in a container: [{name: GM_CERTIFICATE_LIFE, value: 30d}].

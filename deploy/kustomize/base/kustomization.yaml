@@ -8,6 +8,7 @@ resources:
   - policy-operator.yaml
   - policy-sharing.yaml
   - policy-while-leader.yaml
+  - priority-class.yaml
   - rbac-nodes.yaml
   - rbac-operator.yaml
   - rbac-users.yaml

@@ -20,6 +20,7 @@ spec:
       labels: {app.kubernetes.io/name: groupmembership-operator}
     spec:
       serviceAccountName: groupmembership-operator
+      priorityClassName: groupmembership
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -45,7 +46,8 @@ spec:
           startupProbe:
             httpGet: {path: /q/health/live, port: http}
             periodSeconds: 1
-            failureThreshold: 120
+            timeoutSeconds: 5
+            failureThreshold: 300
           livenessProbe:
             httpGet: {path: /q/health/live, port: http}
             periodSeconds: 10
@@ -54,6 +56,7 @@ spec:
           readinessProbe:
             httpGet: {path: /q/health/ready, port: http}
             periodSeconds: 5
+            timeoutSeconds: 5
           resources:
             requests: {cpu: 50m, memory: 192Mi}
             limits: {memory: 384Mi}

@@ -29,6 +29,13 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch, patch]
+  # To end the back-off of a ReplicaSet that the webhook has refused. Everything else works without these two.
+  - apiGroups: [apps]
+    resources: [replicasets]
+    verbs: [list, watch]
+  - apiGroups: [apps]
+    resources: [replicasets/status]
+    verbs: [patch]
   # The CAs of clusters, in each namespace that has members.
   - apiGroups: [""]
     resources: [configmaps]

@@ -24,6 +24,7 @@ spec:
       labels: {app.kubernetes.io/name: groupmembership-webhook}
     spec:
       serviceAccountName: groupmembership-webhook
+      priorityClassName: groupmembership
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -58,7 +59,8 @@ spec:
           startupProbe:
             httpGet: {path: /q/health/live, port: http}
             periodSeconds: 1
-            failureThreshold: 120
+            timeoutSeconds: 5
+            failureThreshold: 300
           livenessProbe:
             httpGet: {path: /q/health/live, port: http}
             periodSeconds: 10
@@ -67,6 +69,7 @@ spec:
           readinessProbe:
             httpGet: {path: /q/health/ready, port: http}
             periodSeconds: 2
+            timeoutSeconds: 5
           resources:
             requests: {cpu: 50m, memory: 128Mi}
             limits: {memory: 256Mi}
@@ -135,7 +138,7 @@ webhooks:
         resources: [pods]
         scope: Namespaced
     failurePolicy: Fail
-    timeoutSeconds: 5
+    timeoutSeconds: 15
     reinvocationPolicy: IfNeeded
     sideEffects: NoneOnDryRun
   - name: services.groupmembership.io
@@ -163,5 +166,5 @@ webhooks:
         resources: [services]
         scope: Namespaced
     failurePolicy: Fail
-    timeoutSeconds: 5
+    timeoutSeconds: 10
     sideEffects: None

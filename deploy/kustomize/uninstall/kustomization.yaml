@@ -1,5 +1,5 @@
-# For kubectl delete -k: the base without what Helm keeps too. That is the namespace, the CRDs, and the policy that
-# stops every replica of a while-leader application from running.
+# For kubectl delete -k: the base without what Helm keeps too. That is the namespace, the CRDs, the PriorityClass,
+# and the policy that stops every replica of a while-leader application from running.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

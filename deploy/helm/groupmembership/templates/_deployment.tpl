@@ -45,6 +45,7 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- with .values.affinity -}}{{- $_ := set $spec "affinity" . -}}{{- end -}}
 {{- with .values.nodeSelector -}}{{- $_ := set $spec "nodeSelector" . -}}{{- end -}}
 {{- with .values.tolerations -}}{{- $_ := set $spec "tolerations" . -}}{{- end -}}
+{{- if eq (toString (.root.Values.priorityClass).create) "false" -}}{{- $_ := unset $spec "priorityClassName" -}}{{- end -}}
 {{- with .values.priorityClassName -}}{{- $_ := set $spec "priorityClassName" . -}}{{- end -}}
 {{- with .values.port -}}
 {{- range $container.env -}}

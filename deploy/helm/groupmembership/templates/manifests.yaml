@@ -14,10 +14,11 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- if semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version -}}
 {{- $omitted = concat $omitted (list "ValidatingAdmissionPolicy" "ValidatingAdmissionPolicyBinding") -}}
 {{- end -}}
-{{- /* with --reuse-values from an older release, there is no value rbac */ -}}
+{{- /* with --reuse-values from an older release, there are no values rbac and priorityClass */ -}}
 {{- if eq (toString (.Values.rbac).create) "false" -}}
 {{- $omitted = concat $omitted (list "ClusterRole" "ClusterRoleBinding" "Role" "RoleBinding") -}}
 {{- end -}}
+{{- if eq (toString (.Values.priorityClass).create) "false" -}}{{- $omitted = append $omitted "PriorityClass" -}}{{- end -}}
 {{- $watched := .Values.watchNamespaces -}}
 {{- range .Values.clusterNamespaces -}}
 {{- if and $watched (not (has . $watched)) -}}{{- fail (printf "clusterNamespaces: %s must be in watchNamespaces too" .) -}}{{- end -}}

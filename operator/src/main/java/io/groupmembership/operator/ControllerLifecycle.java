@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.operator.certificate.WebhookCertificates;
 import io.groupmembership.operator.cluster.ClusterReconciler;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.kubernetes.RequiredVersion;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.javaoperatorsdk.operator.Operator;
@@ -40,6 +41,7 @@ public class ControllerLifecycle {
     private final OperatorSettings settings;
     private final ClusterReconciler clusters;
     private final GroupMirrors groups;
+    private final WriteGate gate;
     private final WebhookCertificates certificates;
     private final ControllerMetrics metrics;
     private final String instance;
@@ -54,12 +56,14 @@ public class ControllerLifecycle {
             OperatorSettings settings,
             ClusterReconciler clusters,
             GroupMirrors groups,
+            WriteGate gate,
             MeterRegistry meters,
             @ConfigProperty(name = "pod.name") Optional<String> podName) {
         this.kubernetes = kubernetes;
         this.settings = settings;
         this.clusters = clusters;
         this.groups = groups;
+        this.gate = gate;
         this.certificates = WebhookCertificates.of(
                 kubernetes, settings.systemNamespace(), settings.certificateTimes(), InstantSource.system());
         this.metrics = new ControllerMetrics(meters);
@@ -73,6 +77,7 @@ public class ControllerLifecycle {
             return;
         }
         metrics.register();
+        groups.startCaches();
         Operator started = new Operator(configuration -> configuration
                 .withKubernetesClient(kubernetes)
                 .withCloseClientOnStop(false)
@@ -103,7 +108,7 @@ public class ControllerLifecycle {
 
     private void onLeadAcquired() {
         metrics.onLeadAcquired();
-        groups.start();
+        groups.startSweeps();
         executor.execute(this::reconcileCertificates);
     }
 
@@ -119,13 +124,13 @@ public class ControllerLifecycle {
         var _ = executor.schedule(this::reconcileCertificates, Math.max(1, delay.toMillis()), TimeUnit.MILLISECONDS);
     }
 
-    void stop(@Observes ShutdownEvent event) {
-        leadership.resign();
-        executor.shutdownNow();
+    void stop(@Observes ShutdownEvent event) throws InterruptedException {
         if (operator != null) {
+            leadership.handOver(kubernetes, settings.systemNamespace(), instance, gate);
             operator.stop();
             groups.stop();
         }
+        executor.shutdownNow();
     }
 
     /** Whether all of the controller's watches are running. */

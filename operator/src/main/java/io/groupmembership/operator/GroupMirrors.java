@@ -100,16 +100,25 @@ class GroupMirrors implements ClusterReconciler.ClusterGroups {
         }
     }
 
-    /** Starts what all clusters share. Only the leading operator calls this. */
-    void start() {
+    /** A standby fills its caches too, so that it can take over at once. */
+    void startCaches() {
         pods.start();
         cache.start();
+    }
+
+    /** Only the leading operator calls this. */
+    void startSweeps() {
         sweeps.start(this, cache, connections, podReaderBindings);
     }
 
     /** Returns a cluster as of its last reconcile. */
     Optional<GroupMembershipCluster> cluster(ClusterKey key) {
         return Optional.ofNullable(known.get(key));
+    }
+
+    /** Returns all clusters as of their last reconcile. */
+    List<GroupMembershipCluster> clusters() {
+        return List.copyOf(known.values());
     }
 
     /** Returns a client for the nodes of a cluster, or empty if the cluster is not formed. */

@@ -5,11 +5,15 @@ import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
+import io.groupmembership.operator.connection.WriteGate;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,12 @@ final class OperatorLeaderElection {
      * the operators.
      */
     private static final Duration LEAD_AFTER_RENEWAL = LEASE_DURATION.minusSeconds(2);
+
+    /** How often the leader renews the lease. A standby looks for a free lease up to 2.2 times less often. */
+    private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
+
+    /** After this time, the lease is about to expire anyway. */
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
@@ -63,14 +73,50 @@ final class OperatorLeaderElection {
         return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
                 .withLeaseNamespace(namespace)
                 .withLeaseDuration(LEASE_DURATION)
+                .withRetryPeriod(RETRY_PERIOD)
                 .withIdentity(instance)
-                .withLeaderCallbacks(new LeaderCallbacks(lead, this::onLeadLost, name -> LOG.info("{} leads", name)))
+                .withLeaderCallbacks(new LeaderCallbacks(
+                        lead,
+                        this::onLeadLost,
+                        name -> LOG.info("{} leads", Objects.requireNonNullElse(name, "nobody"))))
                 .build();
     }
 
     /** Call this when the process shuts down, so that losing the lead does not end it at once. */
     void resign() {
         resigned = true;
+    }
+
+    /**
+     * Resigns, waits for this operator's last write, and releases the lease. If that takes too long, the lease is left
+     * to expire. The closed gate also keeps Fabric8's elector from taking the lease again.
+     */
+    void handOver(KubernetesClient kubernetes, String namespace, String instance, WriteGate gate)
+            throws InterruptedException {
+        resign();
+        Thread handover = Thread.ofPlatform().name("gm-handover").daemon().start(() -> {
+            try {
+                gate.close();
+                release(kubernetes, namespace, instance);
+            } catch (InterruptedException | KubernetesClientException e) {
+                LOG.warn("can't release the lease, so the next operator waits until it expires: {}", e.toString());
+            }
+        });
+        if (!handover.join(HANDOVER_TIMEOUT)) {
+            handover.interrupt();
+        }
+    }
+
+    private static void release(KubernetesClient kubernetes, String namespace, String instance) {
+        Lease lease = kubernetes.leases().inNamespace(namespace).withName(LEASE).get();
+        if (lease != null && instance.equals(lease.getSpec().getHolderIdentity())) {
+            kubernetes.resource(lease).patch(PatchContext.of(PatchType.JSON), """
+                    [{"op": "replace", "path": "/metadata/resourceVersion", "value": "%s"},
+                     {"op": "remove", "path": "/spec/holderIdentity"}]
+                    """.formatted(
+                            lease.getMetadata().getResourceVersion()));
+            LOG.info("released the lease");
+        }
     }
 
     private void readRenewal(Resource<Lease> lease, String instance) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.groupmembership.operator.cluster.ClusterReconciler;
 import io.groupmembership.operator.cluster.NodeConnections;
 import io.groupmembership.operator.connection.KubernetesClients;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.pod.PodInformer;
 import io.groupmembership.operator.settings.DefaultImage;
@@ -22,8 +23,14 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 public class OperatorWiring {
     @Produces
     @Singleton
-    KubernetesClient kubernetes() {
-        return KubernetesClients.create(Config.autoConfigure(null));
+    WriteGate gate() {
+        return new WriteGate();
+    }
+
+    @Produces
+    @Singleton
+    KubernetesClient kubernetes(WriteGate gate) {
+        return KubernetesClients.create(Config.autoConfigure(null), gate);
     }
 
     void close(@Disposes KubernetesClient kubernetes) {
@@ -44,9 +51,10 @@ public class OperatorWiring {
 
     @Produces
     @Singleton
-    NodeConnections connections(KubernetesClient kubernetes, PodInformer pods, OperatorSettings settings) {
+    NodeConnections connections(
+            KubernetesClient kubernetes, PodInformer pods, OperatorSettings settings, WriteGate gate) {
         return new NodeConnections(
-                kubernetes, settings.watched(), pods, settings.certificateTimes(), InstantSource.system());
+                kubernetes, settings.watched(), pods, settings.certificateTimes(), InstantSource.system(), gate);
     }
 
     @Produces

@@ -1,5 +1,6 @@
 package io.groupmembership.operator;
 
+import io.groupmembership.operator.injection.placement.PodNamespace;
 import static io.groupmembership.operator.schedule.PeriodicJobs.schedule;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -9,9 +10,11 @@ import io.groupmembership.operator.cluster.PodReaderBindings;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.evidence.AgentlessPodJoiner;
 import io.groupmembership.operator.group.OrphanedGroupSweep;
+import io.groupmembership.operator.group.cache.NamespaceInfo;
 import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.traffic.StandbyWarnings;
 import io.groupmembership.operator.injection.placement.PlacementLeases;
+import io.groupmembership.operator.injection.retry.ReplicaSetRetries;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.NonMemberEvents;
 import io.groupmembership.operator.pod.PodCache;
@@ -19,6 +22,7 @@ import io.groupmembership.operator.pod.WaitingPodEvents;
 import io.groupmembership.operator.settings.OperatorSettings;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,10 +46,17 @@ final class PeriodicSweeps {
     private final ScheduledExecutorService joiner = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("gm-late-pods").daemon().factory());
 
+    /** ReplicaSets have their own thread too, because their job waits for the webhook. */
+    private final ScheduledExecutorService retrier = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("gm-replica-sets").daemon().factory());
+
+    private final ReplicaSetRetries retries;
+
     PeriodicSweeps(KubernetesClient kubernetes, OperatorSettings settings, EventWriter events) {
         this.kubernetes = kubernetes;
         this.settings = settings;
         this.events = events;
+        this.retries = new ReplicaSetRetries(kubernetes, settings.watched(), InstantSource.system());
     }
 
     void start(GroupMirrors mirrors, ObjectCache cache, NodeConnections connections, PodReaderBindings bindings) {
@@ -76,10 +87,19 @@ final class PeriodicSweeps {
                 () -> bindings.sweep(key -> mirrors.cluster(key).isPresent()));
         schedule(sweeper, EVENTS_INTERVAL, () -> nonMembers.sweep(pods.all(), mirrors.newMembershipLookup()));
         schedule(joiner, NEW_PODS_INTERVAL, () -> agentless.sweep(pods.all(), mirrors.newMembershipLookup()));
+        retries.start();
+        schedule(
+                retrier,
+                NEW_PODS_INTERVAL,
+                () -> retries.sweep(
+                        mirrors.clusters(),
+                        name -> cache.namespace(name).map(PodNamespace::labels).orElse(Map.of())));
     }
 
     void stop() {
         sweeper.shutdownNow();
         joiner.shutdownNow();
+        retrier.shutdownNow();
+        retries.close();
     }
 }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.operator.connection.KubernetesClients;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.operator.node.NodeHttpClient;
 import java.nio.charset.StandardCharsets;
@@ -38,9 +39,11 @@ class HalfAnswerTest {
     void aRequestToTheApiServerFailsAndTheNextOneSucceeds() throws Exception {
         try (HalfAnswerServer server =
                         new HalfAnswerServer("{\"apiVersion\":\"coordination.k8s.io/v1\",\"kind\":\"Lease\"}");
-                KubernetesClient kubernetes = KubernetesClients.create(new ConfigBuilder(Config.empty())
-                        .withMasterUrl(server.url().toString())
-                        .build())) {
+                KubernetesClient kubernetes = KubernetesClients.create(
+                        new ConfigBuilder(Config.empty())
+                                .withMasterUrl(server.url().toString())
+                                .build(),
+                        new WriteGate())) {
             var lease = kubernetes.leases().inNamespace("shop").withName("one");
 
             assertThatThrownBy(lease::get)

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.groupmembership.operator.connection.KubernetesClients;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.testing.SilencingRelay;
 import io.javaoperatorsdk.operator.Operator;
@@ -58,10 +59,12 @@ class SilentApiServerTest {
     @BeforeEach
     void connect() throws IOException, InterruptedException {
         relay = SilencingRelay.to(server.port());
-        relayed = KubernetesClients.create(new ConfigBuilder(server.client().getConfiguration())
-                .withMasterUrl("http://127.0.0.1:" + relay.port())
-                .withHttp2Disable(false)
-                .build());
+        relayed = KubernetesClients.create(
+                new ConfigBuilder(server.client().getConfiguration())
+                        .withMasterUrl("http://127.0.0.1:" + relay.port())
+                        .withHttp2Disable(false)
+                        .build(),
+                new WriteGate());
         // the first request upgrades the connection, which all requests then share, as with a real API server
         relayed.configMaps().inNamespace(NAMESPACE).list();
         relayed.configMaps().inNamespace(NAMESPACE).list();

@@ -10,6 +10,7 @@ import io.groupmembership.operator.certificate.CertificateMigration;
 import io.groupmembership.operator.certificate.CertificateTimes;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.kubernetes.ApiError;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
@@ -38,6 +39,7 @@ public final class NodeConnections {
     private final PodCache pods;
     private final CertificateTimes times;
     private final InstantSource clock;
+    private final WriteGate gate;
     private final UnaryOperator<NodeHttpClient> redirect;
     private final Map<ClusterKey, Connection> connections = new ConcurrentHashMap<>();
 
@@ -46,8 +48,9 @@ public final class NodeConnections {
             WatchedNamespaces watched,
             PodCache pods,
             CertificateTimes times,
-            InstantSource clock) {
-        this(kubernetes, watched, pods, times, clock, UnaryOperator.identity());
+            InstantSource clock,
+            WriteGate gate) {
+        this(kubernetes, watched, pods, times, clock, gate, UnaryOperator.identity());
     }
 
     /** @param redirect lets tests replace the client, because their nodes can't listen at the addresses of pods */
@@ -57,7 +60,9 @@ public final class NodeConnections {
             PodCache pods,
             CertificateTimes times,
             InstantSource clock,
+            WriteGate gate,
             UnaryOperator<NodeHttpClient> redirect) {
+        this.gate = gate;
         this.redirect = redirect;
         this.kubernetes = kubernetes;
         this.watched = watched;
@@ -90,7 +95,10 @@ public final class NodeConnections {
         }
         Security security = cluster.getSpec().securityOrDefault();
         Connection connection = connections.computeIfAbsent(
-                key, _ -> security.usesTls() ? tls(uid, key, owned) : new PlainConnection(uid, NodeHttpClient.plain()));
+                key,
+                _ -> security.usesTls()
+                        ? tls(uid, key, owned)
+                        : new PlainConnection(uid, NodeHttpClient.plain().behind(gate)));
         return new ClientAndCertificates(
                 redirect.apply(connection.http()),
                 connection.reconcileCertificates(new CertificateInputs(
@@ -115,7 +123,12 @@ public final class NodeConnections {
         ClusterCertificates certificates =
                 new ClusterCertificates(kubernetes, watched, owned, key.name(), () -> namespaces(key), times, clock);
         return new TlsConnection(
-                uid, NodeHttpClient.tls(tls.toServersOf(Set.of(CertificateRequest.NODES))), tls, certificates, key);
+                uid,
+                NodeHttpClient.tls(tls.toServersOf(Set.of(CertificateRequest.NODES)))
+                        .behind(gate),
+                tls,
+                certificates,
+                key);
     }
 
     /** The cluster's own namespace, and those of its members. */

@@ -22,7 +22,7 @@ public final class KubernetesClients {
     private KubernetesClients() {}
 
     /** @param server the API server's address, and the credentials */
-    public static KubernetesClient create(Config server) {
+    public static KubernetesClient create(Config server, WriteGate gate) {
         Config config = new ConfigBuilder(server)
                 .withRequestTimeout(REQUEST_MILLIS)
                 .withConnectionTimeout(REQUEST_MILLIS)
@@ -31,15 +31,21 @@ public final class KubernetesClients {
                 .build();
         return new KubernetesClientBuilder()
                 .withConfig(config)
-                .withHttpClientFactory(new ReconnectingFactory())
+                .withHttpClientFactory(new ReconnectingFactory(gate))
                 .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("lease", new LeaseTimeout()))
                 .build();
     }
 
     private static final class ReconnectingFactory extends JdkHttpClientFactory {
+        private final WriteGate gate;
+
+        ReconnectingFactory(WriteGate gate) {
+            this.gate = gate;
+        }
+
         @Override
         protected HttpClient.Builder createNewHttpClientBuilder() {
-            return ReconnectingClient.builder(super.createNewHttpClientBuilder());
+            return ReconnectingClient.builder(super.createNewHttpClientBuilder(), gate);
         }
     }
 

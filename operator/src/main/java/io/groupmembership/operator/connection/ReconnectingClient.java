@@ -1,12 +1,8 @@
 package io.groupmembership.operator.connection;
 
-import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.net.Authenticator;
-import java.net.CookieHandler;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,12 +12,7 @@ import java.net.http.HttpResponse.PushPromiseHandler;
 import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * an hour, and can't be told to drop it. So this class replaces the whole client. Calls in progress continue on the old
  * one, because the server may only be slow.
  */
-final class ReconnectingClient extends HttpClient {
+final class ReconnectingClient extends ForwardingHttpClient {
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingClient.class);
 
     /**
@@ -49,11 +40,11 @@ final class ReconnectingClient extends HttpClient {
         this.current = settings.build();
     }
 
-    /** A builder that passes its settings on to the given one, but builds a client of this class. */
-    static Builder builder(Builder settings) {
+    /** A builder that passes its settings on to the given one, but builds a client of this class behind the gate. */
+    static Builder builder(Builder settings, WriteGate gate) {
         InvocationHandler handler = (proxy, method, arguments) -> {
             if (method.getName().equals("build")) {
-                return new ReconnectingClient(settings);
+                return gate.guard(new ReconnectingClient(settings));
             }
             try {
                 Object result = method.invoke(settings, arguments);
@@ -74,21 +65,6 @@ final class ReconnectingClient extends HttpClient {
         Duration timeout = request.timeout().orElse(DEFAULT_IDLE_TIMEOUT);
         return replacingOnTimeout(
                 used, used.sendAsync(request, BodyIdleTimeout.of(handler, timeout, () -> replace(used)), pushes));
-    }
-
-    @Override
-    public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return sendAsync(request, handler, null);
-    }
-
-    @Override
-    public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
-            throws IOException, InterruptedException {
-        try {
-            return sendAsync(request, handler).get();
-        } catch (ExecutionException e) {
-            throw new IOException(e);
-        }
     }
 
     @Override
@@ -140,47 +116,7 @@ final class ReconnectingClient extends HttpClient {
     }
 
     @Override
-    public Optional<CookieHandler> cookieHandler() {
-        return current.cookieHandler();
-    }
-
-    @Override
-    public Optional<Duration> connectTimeout() {
-        return current.connectTimeout();
-    }
-
-    @Override
-    public Redirect followRedirects() {
-        return current.followRedirects();
-    }
-
-    @Override
-    public Optional<ProxySelector> proxy() {
-        return current.proxy();
-    }
-
-    @Override
-    public SSLContext sslContext() {
-        return current.sslContext();
-    }
-
-    @Override
-    public SSLParameters sslParameters() {
-        return current.sslParameters();
-    }
-
-    @Override
-    public Optional<Authenticator> authenticator() {
-        return current.authenticator();
-    }
-
-    @Override
-    public Version version() {
-        return current.version();
-    }
-
-    @Override
-    public Optional<Executor> executor() {
-        return current.executor();
+    HttpClient delegate() {
+        return current;
     }
 }

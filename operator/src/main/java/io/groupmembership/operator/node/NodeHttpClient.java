@@ -1,6 +1,7 @@
 package io.groupmembership.operator.node;
 
 import io.groupmembership.client.http.HttpClientTransport;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.protocol.HostPort;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +28,10 @@ public record NodeHttpClient(HttpClient client, String scheme) implements AutoCl
                         .sslParameters(parameters)
                         .build(),
                 "https");
+    }
+
+    public NodeHttpClient behind(WriteGate gate) {
+        return new NodeHttpClient(gate.guard(client), scheme);
     }
 
     /** The base URL of a node's port. */

@@ -18,6 +18,7 @@ import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.operator.certificate.CertificateTimes;
 import io.groupmembership.operator.cluster.manifests.NodeManifests;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.OwnershipGuard;
@@ -55,6 +56,7 @@ class ClusterLifecycleTest {
             new PodList(List.of()),
             new CertificateTimes(Duration.ofDays(90), Duration.ofMinutes(5), Duration.ofMinutes(10)),
             InstantSource.system(),
+            new WriteGate(),
             _ -> nodes.client());
     private ClusterReconciler reconciler = newReconciler();
     private boolean restartsOperator;

@@ -18,6 +18,7 @@ import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
 import io.groupmembership.operator.certificate.CertificateTimes;
 import io.groupmembership.operator.cluster.plan.ClusterNames;
+import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
@@ -67,7 +68,8 @@ class ClusterReconcilerTest {
                         WatchedNamespaces.ALL,
                         new PodList(List.of()),
                         new CertificateTimes(Duration.ofDays(90), Duration.ofMinutes(5), Duration.ofMinutes(10)),
-                        clock),
+                        clock,
+                        new WriteGate()),
                 new EventWriter(kubernetes, "operator", clock),
                 looks,
                 new DefaultImage("node:1"),

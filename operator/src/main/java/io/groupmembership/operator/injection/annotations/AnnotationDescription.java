@@ -19,7 +19,7 @@ record AnnotationDescription(String name, String value, String meaning) {
                     "containers",
                     "`a,b`",
                     "The containers that make up the member. Default: the one named by"
-                            + " `kubectl.kubernetes.io/default-container`, or else the first."),
+                            + " `kubectl.kubernetes.io/default-container`, or else the first; never a mesh's proxy."),
             new AnnotationDescription(
                     "port", "`\"8080\"`", "The application's port. Default: the first port that its container names."),
             new AnnotationDescription(
@@ -29,8 +29,8 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription("metadata", "`k=v,k=v`", "Metadata that others can read."),
             new AnnotationDescription(
                     "readiness",
-                    "`none` or `member`",
-                    "With `member`, the pod is ready only while it is a member. Default: the cluster's `spec.sidecar.readiness`."),
+                    "`none`, `joined` or `member`",
+                    "With `joined`, the pod is ready only from its first join on. With `member`, it is ready only while it is a member. Default: the cluster's `spec.sidecar.readiness`."),
             new AnnotationDescription(
                     "lead",
                     "`ready`",

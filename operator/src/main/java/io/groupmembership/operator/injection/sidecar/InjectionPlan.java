@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.groupmembership.crds.ImagePullPolicy;
-import io.groupmembership.crds.SidecarTemplate.Readiness;
 import io.groupmembership.operator.injection.whileleader.WhileLeaderOptions;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import java.util.Collections;
@@ -43,7 +42,7 @@ public record InjectionPlan(
         Optional<Long> user,
         boolean setsSeccomp,
         boolean startupProbe,
-        Readiness readiness,
+        PodReadiness readiness,
         SidecarPorts ports,
         Optional<HostAlias> nodesAlias,
         int applicationPort,

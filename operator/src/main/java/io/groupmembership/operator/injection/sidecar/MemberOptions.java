@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.crds.ApiGroup;
-import io.groupmembership.crds.SidecarTemplate.Readiness;
 import io.groupmembership.crds.SidecarTemplate.Startup;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial.Reason;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public record MemberOptions(
         Optional<String> cluster,
         Optional<Startup> startup,
-        Optional<Readiness> readiness,
+        Optional<PodReadiness> readiness,
         int applicationPort,
         String metadata,
         boolean passesThrough,
@@ -84,7 +83,7 @@ public record MemberOptions(
         return new MemberOptions(
                 cluster(pod),
                 readEnum(MemberPod.STARTUP_ANNOTATION, annotations, Startup.values()),
-                readEnum(MemberPod.READINESS_ANNOTATION, annotations, Readiness.values()),
+                readEnum(MemberPod.READINESS_ANNOTATION, annotations, PodReadiness.values()),
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),

@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.SeccompProfile;
-import io.groupmembership.crds.SidecarTemplate.Readiness;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.injection.annotations.StopAnnotations;
 import io.groupmembership.operator.injection.whileleader.LauncherInjection;
@@ -17,6 +16,7 @@ import io.groupmembership.operator.injection.whileleader.PodTrial;
 import io.groupmembership.operator.injection.whileleader.WhileLeaderOptions;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sidecar's container. It is a native sidecar (an init container that always restarts), so it starts before the
@@ -71,16 +71,22 @@ public final class SidecarContainer {
         if (plan.whileLeader().isPresent()) {
             container.withLifecycle(LauncherInjection.installer()).addToVolumeMounts(LauncherInjection.mount(false));
         }
-        if (plan.whileLeader().flatMap(WhileLeaderOptions::trial).isPresent()) {
-            // an older sidecar ignores the query, and so works without a trial
-            String path = plan.readiness() == Readiness.MEMBER ? "/readyz" : "/healthz";
-            container
-                    .addToVolumeMounts(PodTrial.mount())
-                    .withReadinessProbe(probe(plan, path + "?trial=passed", 2, 2, 5));
-        } else if (plan.readiness() == Readiness.MEMBER) {
-            container.withReadinessProbe(probe(plan, "/readyz", 5, 2, 2));
+        boolean hasTrial = plan.whileLeader().flatMap(WhileLeaderOptions::trial).isPresent();
+        if (hasTrial) {
+            container.addToVolumeMounts(PodTrial.mount());
         }
-        return container.build();
+        return container.withReadinessProbe(readinessProbe(plan, hasTrial)).build();
+    }
+
+    private static @Nullable Probe readinessProbe(InjectionPlan plan, boolean hasTrial) {
+        // an older sidecar ignores the query, and so works without a trial
+        String query = hasTrial ? "?trial=passed" : "";
+        return switch (plan.readiness()) {
+            case NONE -> hasTrial ? probe(plan, "/healthz" + query, 2, 2, 5) : null;
+            // a container starts unready; after the first success, no number of failures changes that back
+            case JOINED -> probe(plan, "/readyz" + query, 2, 2, NEVER);
+            case MEMBER -> hasTrial ? probe(plan, "/readyz" + query, 2, 2, 5) : probe(plan, "/readyz", 5, 2, 2);
+        };
     }
 
     /**

@@ -19,6 +19,7 @@ import io.groupmembership.operator.injection.sidecar.InjectionPlan;
 import io.groupmembership.operator.injection.sidecar.IstioProxy;
 import io.groupmembership.operator.injection.sidecar.MemberOptions;
 import io.groupmembership.operator.injection.sidecar.MeshAnnotations;
+import io.groupmembership.operator.injection.sidecar.PodReadiness;
 import io.groupmembership.operator.injection.sidecar.PodValidator;
 import io.groupmembership.operator.injection.sidecar.SidecarIdentity;
 import io.groupmembership.operator.injection.sidecar.SidecarPorts;
@@ -172,7 +173,7 @@ public sealed interface InjectionDecision {
                         && options.whileLeader()
                                 .filter(run -> run.startsOnlyLaunchers(pod))
                                 .isEmpty(),
-                options.readiness().orElse(template.readinessOrDefault()),
+                options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
                 nodesAlias(pod, key, known),
                 options.applicationPort(),

@@ -6,6 +6,8 @@ import io.groupmembership.operator.settings.DefaultImage;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.quarkus.arc.DefaultBean;
 import io.quarkus.runtime.StartupEvent;
+import io.quarkus.tls.TlsConfigurationRegistry;
+import io.quarkus.vertx.http.HttpServer;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
@@ -40,6 +42,12 @@ class InjectionWiring {
                 new PlacementLeases(client.get(), settings.systemNamespace(), InstantSource.system()));
         lookup.start();
         return lookup;
+    }
+
+    @Produces
+    @Singleton
+    WebhookSelfTest selfTest(HttpServer server, TlsConfigurationRegistry certificates, KubernetesClient client) {
+        return new WebhookSelfTest(server::getSecurePort, certificates, client);
     }
 
     void stop(@Disposes AdmissionLookup lookup) {

@@ -8,8 +8,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.zjsonpatch.JsonPatch;
+import io.groupmembership.operator.settings.OperatorSettings;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import io.quarkus.tls.TlsConfigurationRegistry;
 import io.restassured.config.EncoderConfig;
 import io.restassured.config.RestAssuredConfig;
 import io.restassured.response.Response;
@@ -17,6 +19,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +37,12 @@ class AdmissionHandlerTest {
 
     @Inject
     KubernetesClient kubernetes;
+
+    @Inject
+    TlsConfigurationRegistry certificates;
+
+    @Inject
+    OperatorSettings settings;
 
     @BeforeEach
     void aNamespaceWithACluster() throws IOException {
@@ -216,6 +225,17 @@ class AdmissionHandlerTest {
 
         directory.knowsNothing("the list of namespaces is not complete yet");
         given().get("/q/health/ready").then().statusCode(503);
+    }
+
+    @Test
+    void itIsNotReadyWhileItsTlsPortInjectsNothing() {
+        // nothing can listen on port 0
+        WebhookSelfTest selfTest = new WebhookSelfTest(() -> 0, certificates, kubernetes);
+
+        HealthCheckResponse response = new WebhookReadinessCheck(directory, settings, selfTest).call();
+
+        assertThat(response.getStatus()).isEqualTo(HealthCheckResponse.Status.DOWN);
+        assertThat(response.getData().toString()).contains("can't inject the built-in pod");
     }
 
     private static ObjectNode review(JsonNode pod) {

@@ -317,6 +317,17 @@ class HelmIT {
     }
 
     @Test
+    void withoutThePriorityClassNoPodNamesIt() {
+        Map<String, JsonNode> objects =
+                objects(system("--set", "priorityClass.create=false,webhook.priorityClassName=ours"));
+
+        assertThat(objects).doesNotContainKey("PriorityClass/groupmembership");
+        assertThat(objects.values())
+                .flatMap(one -> one.findValuesAsText("priorityClassName"))
+                .containsExactly("ours");
+    }
+
+    @Test
     void withoutRbacOnlyRolesAndBindingsAreLeftOut() {
         Map<String, JsonNode> expected = objects(system("--set", "watchNamespaces={shop}"));
 

@@ -13,18 +13,17 @@ import org.awaitility.Awaitility;
  * @param originalReplicas how many pods it had when this was created
  */
 record SystemDeployment(Kubernetes kubernetes, String name, int originalReplicas) {
-    private static final String NAMESPACE = "groupmembership-system";
+    static final String NAMESPACE = "groupmembership-system";
 
     static SystemDeployment operator() {
-        return named("groupmembership-operator");
+        return named(Kubernetes.get(), "groupmembership-operator");
     }
 
     static SystemDeployment webhook() {
-        return named("groupmembership-webhook");
+        return named(Kubernetes.get(), "groupmembership-webhook");
     }
 
-    private static SystemDeployment named(String name) {
-        Kubernetes kubernetes = Kubernetes.get();
+    static SystemDeployment named(Kubernetes kubernetes, String name) {
         Deployment found = kubernetes
                 .client()
                 .apps()
@@ -62,7 +61,7 @@ record SystemDeployment(Kubernetes kubernetes, String name, int originalReplicas
                         pods -> pods.size() == replicas && pods.stream().allMatch(Readiness::isPodReady));
     }
 
-    private List<Pod> pods() {
+    List<Pod> pods() {
         return kubernetes
                 .client()
                 .pods()

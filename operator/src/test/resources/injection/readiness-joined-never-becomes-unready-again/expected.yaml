@@ -1,0 +1,13 @@
+- op: add
+  path: /metadata/annotations/groupmembership.io~1readiness
+  value: joined
+- op: add
+  path: /spec/initContainers/0/readinessProbe
+  value:
+    failureThreshold: 2147483647
+    httpGet:
+      path: /readyz
+      port: 7118
+    periodSeconds: 2
+    timeoutSeconds: 2
+
