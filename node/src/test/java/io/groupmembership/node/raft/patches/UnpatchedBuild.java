@@ -39,9 +39,9 @@ final class UnpatchedBuild {
      */
     static Path createHome(Path classes, Path directory) throws IOException {
         Path home = directory.resolve("home");
-        Path node = home.resolve("node");
+        Path node = home.resolve("node/target/quarkus-app");
         copy(Patch.HOME.resolve("node/target/quarkus-app"), node);
-        Files.copy(Patch.HOME.resolve("node/jvm.args"), node.resolve("jvm.args"));
+        Files.copy(Patch.HOME.resolve("node/jvm.args"), home.resolve("node/jvm.args"));
         for (String name : List.of("cli", "crds", "deploy", "gm", "operator", "sidecar", "tests")) {
             Files.createSymbolicLink(home.resolve(name), Patch.HOME.resolve(name));
         }
