@@ -1,6 +1,5 @@
 package io.groupmembership.operator;
 
-import io.groupmembership.operator.injection.placement.PodNamespace;
 import static io.groupmembership.operator.schedule.PeriodicJobs.schedule;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -10,10 +9,10 @@ import io.groupmembership.operator.cluster.PodReaderBindings;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.evidence.AgentlessPodJoiner;
 import io.groupmembership.operator.group.OrphanedGroupSweep;
-import io.groupmembership.operator.group.cache.NamespaceInfo;
 import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.traffic.StandbyWarnings;
 import io.groupmembership.operator.injection.placement.PlacementLeases;
+import io.groupmembership.operator.injection.placement.PodNamespace;
 import io.groupmembership.operator.injection.retry.ReplicaSetRetries;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.NonMemberEvents;

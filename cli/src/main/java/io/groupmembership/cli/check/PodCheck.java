@@ -68,7 +68,8 @@ final class PodCheck {
 
     /** Finds pods with the label that are not members, or can't lead. */
     private void checkPods() {
-        List<Pod> pods = kubectl.run("get", "pods", "--all-namespaces", "-l", "groupmembership.io/group", "-o", Pod.FORMAT)
+        List<Pod> pods = kubectl.run(
+                        "get", "pods", "--all-namespaces", "-l", "groupmembership.io/group", "-o", Pod.FORMAT)
                 .lines()
                 .filter(line -> !line.isBlank())
                 .map(Pod::parse)
@@ -188,7 +189,7 @@ final class PodCheck {
     private static String retryAdvice(Refusal refusal) {
         return "once the webhook answers, "
                 + (refusal.kind.equals("replicaset")
-                        ? "the operator ends the back-off. If it is down, or may not patch replicasets/status, run"
+                        ? "the operator ends the back-off. If pods stay missing, run"
                         : "end the back-off")
                 + ": kubectl annotate --overwrite " + refusal.kind + " -n " + refusal.name.replace('/', ' ')
                 + " retry=$(date +%s)";

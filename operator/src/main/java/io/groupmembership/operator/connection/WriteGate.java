@@ -18,7 +18,7 @@ public final class WriteGate {
     private int inProgress;
     private @Nullable Thread closer;
 
-    /** Returns a client whose requests, except for GET, pass through this gate. */
+    /** Returns a client whose requests, except for reads and dry runs, pass through this gate. */
     public HttpClient guard(HttpClient client) {
         return new ForwardingHttpClient() {
             @Override
@@ -30,6 +30,7 @@ public final class WriteGate {
             public <T> CompletableFuture<HttpResponse<T>> sendAsync(
                     HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
                 return request.method().equals("GET")
+                                || "dryRun=All".equals(request.uri().getQuery())
                         ? client.sendAsync(request, handler, pushes)
                         : write(() -> client.sendAsync(request, handler, pushes));
             }

@@ -14,8 +14,10 @@ import java.util.stream.IntStream;
  * What the operator keeps of a ReplicaSet.
  *
  * @param refusal the index of the condition that blames our webhook for a pod that was not created
+ * @param isDenied whether the webhook has decided against the pod, rather than failed to decide
  */
-record ReplicaSetInfo(String namespace, String name, String resourceVersion, boolean lacksPods, OptionalInt refusal)
+record ReplicaSetInfo(
+        String namespace, String name, String resourceVersion, boolean lacksPods, OptionalInt refusal, boolean isDenied)
         implements SlimInformer.Info {
     /** The API server's messages have this both if the webhook denies a pod and if it can't be called. */
     private static final String WEBHOOK = "webhook \"inject.groupmembership.io\"";
@@ -32,7 +34,11 @@ record ReplicaSetInfo(String namespace, String name, String resourceVersion, boo
                         < replicaSet.getSpec().getReplicas(),
                 IntStream.range(0, conditions.size())
                         .filter(i -> isRefusal(conditions.get(i)))
-                        .findFirst());
+                        .findFirst(),
+                conditions.stream()
+                        .filter(ReplicaSetInfo::isRefusal)
+                        .map(ReplicaSetCondition::getMessage)
+                        .anyMatch(text -> text.contains(" denied ") && !text.contains("try again")));
     }
 
     private static boolean isRefusal(ReplicaSetCondition condition) {

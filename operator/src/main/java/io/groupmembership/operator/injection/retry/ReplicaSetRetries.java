@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaSetRetries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSetRetries.class);
     private static final long FIRST_DELAY_SECONDS = 2;
-    private static final long MAX_DELAY_SECONDS = 120;
+    private static final long MAX_DELAY_SECONDS = 8;
+    private static final long MAX_DELAY_SECONDS_IF_DENIED = 120;
     private static final int WRITES_PER_SWEEP = 10;
 
     private final KubernetesClient kubernetes;
@@ -85,7 +86,8 @@ public final class ReplicaSetRetries implements AutoCloseable {
         }
         for (ReplicaSetInfo one : due) {
             Attempt last = attempts.get(one.key());
-            long delay = last == null ? FIRST_DELAY_SECONDS : Math.min(2 * last.delaySeconds(), MAX_DELAY_SECONDS);
+            long max = one.isDenied() ? MAX_DELAY_SECONDS_IF_DENIED : MAX_DELAY_SECONDS;
+            long delay = last == null ? FIRST_DELAY_SECONDS : Math.min(2 * last.delaySeconds(), max);
             attempts.put(one.key(), new Attempt(inputs.getOrDefault(one.key(), 0), delay, clock.instant()));
             removeRefusal(one);
         }

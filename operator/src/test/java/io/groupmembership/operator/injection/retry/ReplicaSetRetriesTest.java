@@ -1,8 +1,8 @@
 package io.groupmembership.operator.injection.retry;
 
-import io.fabric8.kubernetes.api.model.ListMetaBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ListMetaBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetListBuilder;
@@ -108,6 +108,14 @@ class ReplicaSetRetriesTest {
         assertThat(sweep(20)).isEqualTo(4);
         cluster.getMetadata().setGeneration(2L);
         assertThat(sweep(1)).isEqualTo(1);
+    }
+
+    @Test
+    void theDelayStaysShortIfTheWebhookCouldNotDecide() {
+        start(List.of(UNREACHABLE.formatted("inject"), DENIED + ": try again"));
+        sweep(100);
+
+        assertThat(sweep(8)).isEqualTo(2);
     }
 
     @Test

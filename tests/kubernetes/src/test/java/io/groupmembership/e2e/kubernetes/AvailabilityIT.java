@@ -51,10 +51,12 @@ class AvailabilityIT {
 
     private Stream<Row> rows() {
         return Stream.of(
+                // this is first, because our pods that are created later would get the applications' priority by
+                // default
+                new Row("an application needs the room of our pods", this::preempt),
                 new Row("no webhook, and all pods are deleted", this::deletePodsWithoutWebhook),
                 new Row("the operator and the leader are deleted", this::deleteOperatorAndLeader),
-                new Row("an application needs the room of our pods", this::preempt),
-                new Row("no DNS, the Raft leader freezes, and the lead moves", () -> withoutDns(this::failOver)),
+                new Row("no DNS, the Raft leader freezes, and the lead moves twice", () -> withoutDns(this::failOver)),
                 new Row("no DNS, and a rollout", () -> withoutDns(this::rollOutWithoutJoins)),
                 new Row(
                         "no majority, and a rollout",
@@ -120,6 +122,9 @@ class AvailabilityIT {
         system("delete", "pod", leading, "--wait=false");
         deleteLeader();
         operator.restore();
+        assertThat(system("logs", "--selector=app.kubernetes.io/name=" + operator.name(), "--tail=-1"))
+                .as("the standby has seen a released Lease")
+                .contains("nobody leads");
     }
 
     private void deleteLeader() {
@@ -178,6 +183,9 @@ class AvailabilityIT {
                             .endpoints(ComparedWorkloads.SERVICES.getLast())
                             .equals(Set.of(standby)));
         });
+        namespace.await(
+                "the Group names the new leader", () -> !workloads.leader().equals(leader));
+        deleteLeader();
     }
 
     private String raftLeader() {
@@ -251,6 +259,11 @@ class AvailabilityIT {
     private void restartMachine() {
         machine.kill();
         machine.startAgain();
+        namespace.await(
+                "pods without the label run again",
+                () -> namespace.pods("app", ComparedWorkloads.PLAIN).stream()
+                        .flatMap(pod -> pod.getStatus().getContainerStatuses().stream())
+                        .anyMatch(app -> app.getRestartCount() > 0 && app.getReady()));
     }
 
     private void drainMachine() {
