@@ -29,7 +29,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,7 @@ final class OperatorRestartTest {
     private final ApiServerInMemory server = new ApiServerInMemory();
     private final KubernetesClient kubernetes = server.client();
     private final PodResource pod = kubernetes.pods().inNamespace("shop").withName("a");
-    private Workers workers;
+    private @Nullable Workers running;
     private boolean restarts = true;
 
     // the member as the nodes know it; like a sidecar, it keeps its drain when it joins again
@@ -111,7 +113,7 @@ final class OperatorRestartTest {
 
     @AfterEach
     void stop() {
-        workers.stop();
+        Objects.requireNonNull(running).stop();
         server.close();
     }
 
@@ -168,15 +170,14 @@ final class OperatorRestartTest {
     }
 
     /** Takes a step, and waits until the operator knows of it, and the drain and its owner are as expected. */
-    private void step(Runnable step, boolean isDrained, String owner) throws IOException {
-        if (restarts && workers != null) {
-            workers.stop();
-            workers = null;
+    private void step(Runnable step, boolean isDrained, @Nullable String owner) throws IOException {
+        if (restarts && running != null) {
+            running.stop();
+            running = null;
         }
         step.run();
-        if (workers == null) {
-            workers = new Workers();
-        }
+        Workers workers = running == null ? new Workers() : running;
+        running = workers;
         workers.sendView();
         eventually(() -> {
             assertThat(workers.cache.hasSynced() && workers.mirror.knowsAllGroups())
@@ -190,7 +191,7 @@ final class OperatorRestartTest {
 
     private void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(20)).pollInSameThread().untilAsserted(() -> {
-            workers.applyAmendments();
+            Objects.requireNonNull(running).applyAmendments();
             assertion.run();
         });
     }
