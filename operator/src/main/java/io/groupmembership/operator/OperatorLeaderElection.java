@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
+import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElector;
 import io.groupmembership.operator.connection.WriteGate;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.logging.Level;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +96,8 @@ final class OperatorLeaderElection {
     void handOver(KubernetesClient kubernetes, String namespace, String instance, WriteGate gate)
             throws InterruptedException {
         resign();
+        // it would warn of each renewal that the gate refuses
+        java.util.logging.Logger.getLogger(LeaderElector.class.getName()).setLevel(Level.OFF);
         Thread handover = Thread.ofPlatform().name("gm-handover").daemon().start(() -> {
             try {
                 gate.close();

@@ -15,7 +15,7 @@ record GroupCheck(Kubectl kubectl) {
 
     /** Work pauses for these reasons in a healthy rollout too, so they fail the check only if they last. */
     private static final Set<String> HANDOVER_STEPS =
-            Set.of("PodsStarting", "LeaderNotReady", "LeaderNotRunning", "ShardsUnowned");
+            Set.of("PodsStarting", "NoMemberServes", "LeaderNotReady", "LeaderNotRunning", "ShardsUnowned");
 
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(30);
     private static final Set<String> WORK_NOT_DONE =
@@ -60,7 +60,7 @@ record GroupCheck(Kubectl kubectl) {
             String what = "group " + name + ": " + state + (reason.isEmpty() ? "" : " (" + reason + ")");
             String advice = state.equals("NodesUnreachable")
                     ? "if the cluster is ready, look for a mesh, a network policy or a firewall that blocks port 7700"
-                            + " of its pods. The operator's log has the error"
+                            + " of its pods"
                     : "kubectl describe gmg -n " + name.replace('/', ' ');
             return isFailure(now)
                     ? Finding.failed(what + ": " + message, advice)

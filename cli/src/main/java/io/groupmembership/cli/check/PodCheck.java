@@ -164,31 +164,39 @@ final class PodCheck {
         List<Finding> warnings = new ArrayList<>();
         for (Refusal refusal : latest.values()) {
             String what = refusal.workload() + ": " + refusal.message;
-            if (!refusal.message.contains("failed calling webhook \"inject.groupmembership.io\"")) {
-                if (refusal.message.contains("groupmembership.io")) {
-                    warnings.add(Finding.warning(
-                            "pods were refused in the last hour: " + what,
-                            "correct the pod template, if it is still so"));
-                }
-            } else if (!SLOW_TO_RETRY.contains(refusal.kind)) {
-                warnings.add(Finding.warning(
-                        "the webhook could not be called in the last hour for " + what,
-                        refusal.kind.equals("job")
-                                ? "once the webhook answers, the Job tries again within a minute"
-                                : retryAdvice(refusal)));
+            boolean wasUnreachable = refusal.message.contains("failed calling webhook \"inject.groupmembership.io\"");
+            if (!refusal.message.contains("groupmembership.io")) {
+                continue;
+            }
+            if (!SLOW_TO_RETRY.contains(refusal.kind)) {
+                warnings.add(
+                        wasUnreachable
+                                ? Finding.warning(
+                                        "the webhook could not be called in the last hour for " + what,
+                                        refusal.kind.equals("job")
+                                                ? "once the webhook answers, the Job tries again within a minute"
+                                                : "once the webhook answers, " + retryAdvice(refusal))
+                                : Finding.warning(
+                                        "pods were refused in the last hour: " + what,
+                                        "correct that, if it is still so"));
             } else if (lackingPods
                     .computeIfAbsent(refusal.kind, this::findLackingPods)
                     .contains(refusal.name)) {
-                findings.add(Finding.failed(
-                        "pods are missing, and the webhook could not be called for " + what, retryAdvice(refusal)));
+                findings.add(
+                        wasUnreachable
+                                ? Finding.failed(
+                                        "pods are missing, and the webhook could not be called for " + what,
+                                        "once the webhook answers, " + retryAdvice(refusal))
+                                : Finding.failed(
+                                        "pods are missing, because they were refused: " + what,
+                                        "once you have corrected that, " + retryAdvice(refusal)));
             }
         }
         warnings.stream().limit(MAX_NAMED).forEach(findings::add);
     }
 
     private static String retryAdvice(Refusal refusal) {
-        return "once the webhook answers, "
-                + (refusal.kind.equals("replicaset")
+        return (refusal.kind.equals("replicaset")
                         ? "the operator ends the back-off. If pods stay missing, run"
                         : "end the back-off")
                 + ": kubectl annotate --overwrite " + refusal.kind + " -n " + refusal.name.replace('/', ' ')

@@ -94,6 +94,7 @@ final class CheckKubernetesCommandTest {
         "Unavailable, LeaderNotReady, failed",
         "NoLeader, NoCandidate, failed",
         "NoLeader, ' NoCandidate', failed",
+        "NoLeader, PodsStopping, warning",
         "NoLeader, NoSidecar, warning",
         "Degraded, NoMemberServes LeaderSilent, failed",
         "Degraded, ShardsUnowned, failed",
@@ -113,7 +114,9 @@ final class CheckKubernetesCommandTest {
     void aHandoverOnlyWarnsAndManyWarningsHideNoFailure() throws IOException {
         givenAHealthyInstallation();
         String handovers =
-                group("Unavailable", "LeaderNotReady", "2999-01-01T00:00:00Z").repeat(11);
+                group("Unavailable", "LeaderNotReady", "2999-01-01T00:00:00Z").repeat(9)
+                        + group("Down", "PodsStarting", "2999-01-01T00:00:00Z")
+                        + group("Degraded", "NoMemberServes", "2999-01-01T00:00:00Z");
         answer("get-groups.groupmembership.io", handovers);
         assertThat(check().exitCode()).isEqualTo(ExitCode.OK);
 
@@ -142,11 +145,22 @@ final class CheckKubernetesCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
         assertThat(run.out())
-                .contains("replicasets/status, run: kubectl annotate --overwrite replicaset -n shop web retry=")
+                .contains("stay missing, run: kubectl annotate --overwrite replicaset -n shop web retry=")
                 .contains("end the back-off: kubectl annotate --overwrite statefulset -n shop db retry=")
                 .contains("end the back-off: kubectl annotate --overwrite daemonset -n shop logs retry=")
                 .contains("the Job tries again within a minute")
                 .doesNotContain("pod template", "recovered", "deleted", "large");
+    }
+
+    @Test
+    void aDenialFailsTheCheckWhilePodsAreMissing() throws IOException {
+        givenAHealthyInstallation();
+        answer("get-events", "ReplicaSet|shop/web|admission webhook \"inject.groupmembership.io\" denied it\n");
+        answer("get-replicaset", "shop/web|0|1\n");
+        assertThat(check().out()).contains("failed   pods are missing, because they were refused: replicaset shop/web");
+
+        answer("get-replicaset", "shop/web|1|1\n");
+        assertThat(check().out()).doesNotContain("refused");
     }
 
     @Test

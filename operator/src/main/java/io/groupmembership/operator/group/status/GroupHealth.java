@@ -114,6 +114,11 @@ final class GroupHealth {
                     ? new Verdict(GroupState.EMPTY, "NoPods")
                     : new Verdict(GroupState.DOWN, fault.orElse("PodsStarting"));
         }
+        boolean hasTrouble = roster.states().keySet().stream().anyMatch(MemberState::isTrouble);
+        boolean nobodyServes = hasTrouble && roster.states().keySet().stream().allMatch(MemberState::isTrouble);
+        if (nobodyServes && roster.pods() == 0 && fault.isEmpty()) {
+            return new Verdict(group.leader().isEmpty() ? GroupState.NO_LEADER : GroupState.DEGRADED, "PodsStopping");
+        }
         if (group.leader().isEmpty()) {
             return new Verdict(
                     GroupState.NO_LEADER, roster.withoutSidecar() == group.members() ? "NoSidecar" : "NoCandidate");
@@ -121,8 +126,7 @@ final class GroupHealth {
         if (WorkloadProblem.makeLeaderUnavailable(problems)) {
             return new Verdict(GroupState.UNAVAILABLE, problems.getFirst().reason());
         }
-        boolean hasTrouble = roster.states().keySet().stream().anyMatch(MemberState::isTrouble);
-        if (hasTrouble && roster.states().keySet().stream().allMatch(MemberState::isTrouble)) {
+        if (nobodyServes) {
             return new Verdict(GroupState.DEGRADED, "NoMemberServes");
         }
         String activity = problems.stream()

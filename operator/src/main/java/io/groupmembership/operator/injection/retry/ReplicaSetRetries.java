@@ -1,9 +1,11 @@
 package io.groupmembership.operator.injection.retry;
 
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.crds.GroupMembershipCluster;
@@ -42,6 +44,7 @@ public final class ReplicaSetRetries implements AutoCloseable {
 
     private final KubernetesClient kubernetes;
     private final InstantSource clock;
+    private final Map<String, ? extends FilterWatchListDeletable<ReplicaSet, ?, ?>> selections;
     private final SlimInformer<ReplicaSet, ReplicaSetInfo> replicaSets;
     private final Map<String, Attempt> attempts = new HashMap<>();
 
@@ -52,13 +55,19 @@ public final class ReplicaSetRetries implements AutoCloseable {
         this.kubernetes = kubernetes;
         this.clock = clock;
         // a Deployment gives its ReplicaSets the labels of their pods
-        this.replicaSets = new SlimInformer<>(
-                watched.select(kubernetes.apps().replicaSets(), all -> all.withLabel(MemberPod.GROUP_LABEL)),
-                ReplicaSetInfo::of,
-                ReplicaSet::new);
+        this.selections = watched.select(kubernetes.apps().replicaSets(), all -> all.withLabel(MemberPod.GROUP_LABEL));
+        this.replicaSets = new SlimInformer<>(selections, ReplicaSetInfo::of, ReplicaSet::new);
     }
 
+    /** Starts the informer, unless it runs. Throws if the operator may not list ReplicaSets; call it again later. */
     public CompletionStage<Void> start() {
+        if (!replicaSets.hasSynced()) {
+            // the informer would log a stack trace for each refusal
+            selections
+                    .values()
+                    .forEach(selection -> selection.list(
+                            new ListOptionsBuilder().withLimit(1L).build()));
+        }
         return replicaSets.start();
     }
 

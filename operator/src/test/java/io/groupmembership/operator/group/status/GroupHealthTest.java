@@ -138,6 +138,7 @@ final class GroupHealthTest {
         "SERVING DRAINED, Degraded MemberDrained, Degraded MemberDrained",
         "SERVING SILENT, Degraded MemberSilent, Degraded MemberSilent",
         "STOPPING UNREADY, Degraded NoMemberServes, Degraded NoMemberServes",
+        "STOPPING, Degraded PodsStopping, Degraded PodsStopping",
         "JOINING, Down PodsStarting, Down NotJoined",
         "WITHOUT_SIDECAR, NoLeader NoSidecar, NoLeader NoSidecar",
         "WITHOUT_SIDECAR DRAINED, NoLeader NoCandidate, NoLeader NoCandidate"
