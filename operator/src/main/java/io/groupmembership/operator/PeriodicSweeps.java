@@ -86,7 +86,7 @@ final class PeriodicSweeps {
                 () -> bindings.sweep(key -> mirrors.cluster(key).isPresent()));
         schedule(sweeper, EVENTS_INTERVAL, () -> nonMembers.sweep(pods.all(), mirrors.newMembershipLookup()));
         schedule(joiner, NEW_PODS_INTERVAL, () -> agentless.sweep(pods.all(), mirrors.newMembershipLookup()));
-        schedule(retrier, Duration.ZERO, CLEANUP_INTERVAL, retries::start);
+        schedule(retrier, Duration.ZERO, EVENTS_INTERVAL, retries::start);
         schedule(
                 retrier,
                 NEW_PODS_INTERVAL,

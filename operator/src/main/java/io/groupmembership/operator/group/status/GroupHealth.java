@@ -116,7 +116,7 @@ final class GroupHealth {
         }
         boolean hasTrouble = roster.states().keySet().stream().anyMatch(MemberState::isTrouble);
         boolean nobodyServes = hasTrouble && roster.states().keySet().stream().allMatch(MemberState::isTrouble);
-        if (nobodyServes && roster.pods() == 0 && fault.isEmpty()) {
+        if (nobodyServes && roster.pods() == 0 && roster.fault().isEmpty()) {
             return new Verdict(group.leader().isEmpty() ? GroupState.NO_LEADER : GroupState.DEGRADED, "PodsStopping");
         }
         if (group.leader().isEmpty()) {

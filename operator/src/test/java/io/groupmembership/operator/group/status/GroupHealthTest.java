@@ -45,6 +45,7 @@ final class GroupHealthTest {
         UNREADY(true, RUNNING),
         RESTARTED(true, RUNNING),
         STOPPING(true, RUNNING),
+        STOPPING_DRAINED(true, RUNNING),
         STOPPED(true, new ContainerState.Terminated("c", "Completed", 0)),
         CREATING(false, new ContainerState.Waiting("PodInitializing")),
         JOINING(false, RUNNING),
@@ -63,7 +64,7 @@ final class GroupHealthTest {
 
         PodInfo info(int number) {
             boolean ready = this == SERVING || this == WITHOUT_SIDECAR;
-            boolean deleted = this == STOPPING || this == STOPPED;
+            boolean deleted = this == STOPPING || this == STOPPING_DRAINED || this == STOPPED;
             int restarts = this == RESTARTED ? 1 : 0;
             var app = new ContainerInfo("app", "c", state, Optional.empty(), restarts, false, List.of());
             return new PodInfo(
@@ -96,7 +97,9 @@ final class GroupHealthTest {
             infos.add(pods[i].info(i));
             if (pods[i].isMember) {
                 members.add(new MirroredMember("p" + i, i, Optional.of(new UUID(1, i)), run));
-                if (leader.isEmpty() && pods[i] != Pod.DRAINED && pods[i] != Pod.WITHOUT_SIDECAR) {
+                if (leader.isEmpty()
+                        && !List.of(Pod.DRAINED, Pod.STOPPING_DRAINED, Pod.WITHOUT_SIDECAR)
+                                .contains(pods[i])) {
                     leader = Optional.of(members.getLast());
                 }
             }
@@ -122,6 +125,14 @@ final class GroupHealthTest {
 
     private void report(String work, String severity, String reason, String detail) {
         reported = List.of(new GroupProblem("shop", "orders", work, severity, reason, detail, 0L, NOW.toString()));
+    }
+
+    @Test
+    void aGroupThatIsScaledToZeroNeedsNoCandidate() {
+        reported = List.of(new GroupProblem(
+                "shop", "orders", GroupProblem.LEAD, "critical", "NoCandidate", "", null, NOW.toString()));
+
+        assertThat(row(Pod.STOPPING_DRAINED)).isEqualTo("NoLeader PodsStopping");
     }
 
     @ParameterizedTest
