@@ -46,6 +46,15 @@ func main() {
 		}
 		return
 	}
+	if len(os.Args) == 5 && os.Args[1] == "apiserver" {
+		log.Fatal(serveKubernetes(os.Args[2], os.Args[3], os.Args[4]))
+	}
+	if len(os.Args) > 4 && os.Args[1] == "lone-puts" {
+		if err := timeLonePuts(os.Args[2], os.Args[3], os.Args[4:]); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if len(os.Args) > 3 && os.Args[1] == "zookeeper-lock" {
 		holdZooKeeperLock(os.Args[2], os.Args[3:])
 		return

@@ -14,5 +14,5 @@
   value: $(GM_POD_IP):7118
 - op: add
   path: /spec/initContainers/0/resources/limits/cpu
-  value: 100m
+  value: 500m
 

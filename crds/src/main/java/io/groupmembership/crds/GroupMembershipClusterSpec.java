@@ -161,7 +161,7 @@ public record GroupMembershipClusterSpec(
     public static ResourceRequirements defaultResources() {
         return new ResourceRequirementsBuilder()
                 .addToRequests("cpu", new Quantity("300m"))
-                .addToRequests("memory", new Quantity("256Mi"))
+                .addToRequests("memory", new Quantity("384Mi"))
                 .addToLimits("memory", new Quantity("2Gi"))
                 .build();
     }

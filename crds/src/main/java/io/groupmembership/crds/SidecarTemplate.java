@@ -1,5 +1,6 @@
 package io.groupmembership.crds;
 
+import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -28,6 +29,8 @@ public record SidecarTemplate(
         @Nullable Startup startup,
         @Nullable Readiness readiness) {
     public static final SidecarTemplate EMPTY = new SidecarTemplate(null, null, List.of(), null, null, null);
+
+    private static final String CPU_LIMIT_IF_REQUIRED = "cpuLimitIfRequired";
 
     public SidecarTemplate(
             @Nullable String image,
@@ -82,6 +85,13 @@ public record SidecarTemplate(
                 .addToRequests("cpu", new Quantity("10m"))
                 .addToRequests("memory", new Quantity("48Mi"))
                 .addToLimits("memory", new Quantity("96Mi"))
+                .addToAdditionalProperties(CPU_LIMIT_IF_REQUIRED, "500m")
                 .build();
+    }
+
+    /** Reads the CPU limit for pods whose containers all have one. Kubernetes' own type has no such field. */
+    public static Optional<Quantity> cpuLimitIfRequired(ResourceRequirements resources) {
+        return Optional.ofNullable(resources.getAdditionalProperties().get(CPU_LIMIT_IF_REQUIRED))
+                .map(amount -> new Quantity(amount.toString()));
     }
 }

@@ -137,7 +137,7 @@ spec:
                   type: object
                   description: The resource requests and limits of a GM node's container. If you set this, it replaces all the defaults.
                   default:
-                    requests: {cpu: 300m, memory: 256Mi}
+                    requests: {cpu: 300m, memory: 384Mi}
                     limits: {memory: 2Gi}
                   x-kubernetes-validations:
                     - rule: >-
@@ -303,12 +303,21 @@ spec:
                       default:
                         requests: {cpu: 10m, memory: 48Mi}
                         limits: {memory: 96Mi}
+                        # only here, because a default of the field itself would also reach existing clusters, and their quotas
+                        cpuLimitIfRequired: 500m
                       x-kubernetes-validations:
                         - rule: >-
                             !has(self.requests) || !has(self.limits) || self.requests.all(name, !(name in self.limits)
                             || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)
                           message: a request in sidecar.resources must not be larger than its limit
                       properties:
+                        cpuLimitIfRequired:
+                          x-kubernetes-int-or-string: true
+                          minimum: 0
+                          description: The sidecar's CPU limit in a pod whose containers all have one, unless `limits` sets one or the pod's
+                            class is Guaranteed. It is at least 100m.
+                          maxLength: 16
+                          pattern: ^[0-9]+(m|\.[0-9]+)?$
                         requests:
                           type: object
                           description: The resources reserved for the sidecar.

@@ -49,6 +49,9 @@ public final class Main {
         }
         QueuedOutput.install();
         RememberingResolver.install();
+        // Netty passes keys around in key stores that never leave memory, and Java would hash their empty password
+        // 10,000 times
+        System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
         try {
             // these are read again later; reading them here ends the process with a clear message if they are invalid
             NodeTls tls = NodeTls.of(setting("gm.tls-dir").map(Path::of));

@@ -72,7 +72,7 @@ public interface NodeSettings {
     @WithDefault("16384")
     int queueCapacity();
 
-    /** Log entries between two snapshots, unless the log reaches 64 MiB first. */
+    /** Log entries between two snapshots, unless the log reaches 64 MiB or an hour passes first. */
     @WithDefault("100000")
     long snapshotEntries();
 

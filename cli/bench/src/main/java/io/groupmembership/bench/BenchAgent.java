@@ -100,6 +100,10 @@ final class BenchAgent implements MemberPool.Member {
 
     /** Starts the agent, which joins in the background. */
     BenchAgent(SharedContext context, BenchGroup group, String memberId) {
+        this(context, group, memberId, Map.of());
+    }
+
+    BenchAgent(SharedContext context, BenchGroup group, String memberId, Map<String, String> metadata) {
         this.context = context;
         NodeList nodes = context.nodes.apply(memberId);
         agentState = new LockedAgentState(
@@ -114,7 +118,7 @@ final class BenchAgent implements MemberPool.Member {
         AnnouncedAddresses addresses =
                 new AnnouncedAddresses("127.0.0.1:9", HeartbeatMode.UDP.word(), group.heartbeatAddress(), false);
         MemberPaths path = new MemberPaths(BenchGroup.NAMESPACE, group.name(), memberId);
-        LifecycleLoop membership = new LifecycleLoop(nodes, path, agentState, Map.of(), _ -> addresses, answers);
+        LifecycleLoop membership = new LifecycleLoop(nodes, path, agentState, metadata, _ -> addresses, answers);
         thread = Thread.ofVirtual().start(() -> {
             try {
                 context.warn(membership.run().message());

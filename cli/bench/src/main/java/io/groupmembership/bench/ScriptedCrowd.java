@@ -1,5 +1,7 @@
 package io.groupmembership.bench;
 
+import io.groupmembership.protocol.PodRun;
+import java.util.Map;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsException;
@@ -24,8 +26,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE TOKEN_DIRECTORY}. It calls the agent's
- * internal classes, so it works only with an agent whose classes have the same names.
+ * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE TOKEN_DIRECTORY [pods]}. With {@code pods},
+ * each joins as a pod whose uid is its name. It calls the agent's internal classes, so it works only with an agent whose
+ * classes have the same names.
  *
  * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
  * that time, however slow the nodes are. {@code join} starts one whenever another has joined. The answer to each line
@@ -49,9 +52,11 @@ public final class ScriptedCrowd {
     private final LongAdder joined = new LongAdder();
     private final BenchAgent.SharedContext context;
     private final String heartbeatAddress;
+    private final boolean arePods;
     private int started;
 
-    private ScriptedCrowd(Function<String, NodeList> nodes, HeartbeatResponder heartbeats) throws IOException {
+    private ScriptedCrowd(Function<String, NodeList> nodes, HeartbeatResponder heartbeats, boolean arePods) throws IOException {
+        this.arePods = arePods;
         context = new BenchAgent.SharedContext(nodes, heartbeats);
         heartbeatAddress = heartbeats.address();
     }
@@ -62,7 +67,7 @@ public final class ScriptedCrowd {
         Path tokens = Path.of(arguments[2]);
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(URI.create(arguments[0].split(",", 2)[0]))) {
-            ScriptedCrowd crowd = new ScriptedCrowd(id -> nodes(urls, trust, tokens.resolve(id)), heartbeats);
+            ScriptedCrowd crowd = new ScriptedCrowd(id -> nodes(urls, trust, tokens.resolve(id)), heartbeats, arguments.length > 3);
             for (String line = IO.readln(); line != null; line = IO.readln()) {
                 String[] words = line.split(" ", -1);
                 IO.println(
@@ -103,7 +108,8 @@ public final class ScriptedCrowd {
 
     private void start(Semaphore callers) {
         BenchGroup group = new BenchGroup("crowd-" + started / GROUP_SIZE, heartbeatAddress, List.of());
-        BenchAgent agent = new BenchAgent(context, group, BenchGroup.memberId(started++));
+        String id = BenchGroup.memberId(started++);
+        BenchAgent agent = new BenchAgent(context, group, id, arePods ? Map.of(PodRun.POD_UID, id) : Map.of());
         members.add(agent);
         boolean sleeps = members.size() > MAX_AWAKE;
         if (members.size() == MAX_AWAKE + 1) {

@@ -200,16 +200,23 @@ final class LauncherTest extends FakeRepository {
         program(jdk.resolve("bin/java"), "case \"$*\" in *'train " + training + "'*) echo too slow; exit 1;; esac");
         Path log = home.toRealPath().resolve("target/gm/train-" + training + ".log");
 
-        Run first = gm("up");
+        Run first = gm("build");
 
         assertThat(first.exitCode()).isZero();
         assertThat(first.err()).contains("warning: could not prepare fast starts", log.toString());
         assertThat(log).hasContent("too slow");
-        assertThat(gm("up").err()).isEmpty();
+        assertThat(gm("groups").err()).isEmpty();
 
         program(jdk.resolve("bin/java"), "echo trained");
         assertThat(gm("build").err()).doesNotContain("warning");
         assertThat(log).hasContent("trained");
+    }
+
+    @Test
+    void upWaitsForNoTraining() throws Exception {
+        assertThat(gm("up").out()).contains(CLI_JAR + " up");
+
+        assertThat(home.resolve("target/gm")).isDirectoryNotContaining("glob:**/train-*.log");
     }
 
     @Test

@@ -2,9 +2,6 @@ package io.groupmembership.node.access;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.PodSource.PodIdentity;
-import java.net.InetAddress;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,9 +13,6 @@ public interface AccessAuthority {
     CompletableFuture<Authentication> authenticate(String token);
 
     CompletableFuture<AccessDecision> decide(Caller caller, ResourceAttributes wanted);
-
-    /** The addresses of a pod with this uid; empty if they are unavailable. */
-    CompletableFuture<Optional<Set<InetAddress>>> addressesOf(PodIdentity pod);
 
     /** Whether pods of a namespace may join at all. */
     CompletableFuture<AccessDecision> decideOnNamespace(String namespace);
@@ -40,6 +34,9 @@ public interface AccessAuthority {
     default boolean isBusy() {
         return false;
     }
+
+    /** Prepares for the first check in the background. */
+    default void connect() {}
 
     /** Reloads the authority's files; blocks. Unreadable files change nothing. */
     void refresh();

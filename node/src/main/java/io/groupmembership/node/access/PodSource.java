@@ -1,6 +1,8 @@
 package io.groupmembership.node.access;
 
 import io.groupmembership.membership.pod.ObservedPod;
+import java.net.InetAddress;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Looks pods up, without a cache. Lookups don't block; a future completes within a few seconds and never fails. */
@@ -18,7 +20,8 @@ public interface PodSource {
 
     /** The result of a lookup. */
     sealed interface PodLookup {
-        record Found(ObservedPod pod) implements PodLookup {}
+        /** @param ips the addresses at which the pod is reached, also on the host's network */
+        record Found(ObservedPod pod, Set<InetAddress> ips) implements PodLookup {}
 
         /** There is no such pod. */
         record NotFound() implements PodLookup {}
@@ -31,6 +34,9 @@ public interface PodSource {
     }
 
     CompletableFuture<PodLookup> lookUp(String namespace, String name);
+
+    /** Prepares for the first lookup in the background. */
+    default void connect() {}
 
     /** Reloads the credentials; blocks. */
     void refresh();

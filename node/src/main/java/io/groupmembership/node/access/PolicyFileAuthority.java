@@ -8,13 +8,10 @@ import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,10 +151,5 @@ public final class PolicyFileAuthority implements AccessAuthority {
     @Override
     public CompletableFuture<AccessDecision> decideOnLabel(PodIdentity pod, String group) {
         return decideOnNamespace(pod.namespace());
-    }
-
-    @Override
-    public CompletableFuture<Optional<Set<InetAddress>>> addressesOf(PodIdentity pod) {
-        return CompletableFuture.completedFuture(Optional.empty());
     }
 }

@@ -46,7 +46,7 @@ class RemovalMetrics implements MeterBinder, StateListener {
 
     @Override
     public void onViewChanged(ViewChange change) {
-        caughtUp = caughtUp || replica.status().ready();
+        caughtUp = caughtUp || replica.isReady();
         if (caughtUp) {
             change.left()
                     .forEach(left ->

@@ -2,6 +2,7 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.wire.CorruptDataException;
+import io.groupmembership.node.raft.ratis.FirstAnswerTimeout;
 import io.groupmembership.node.raft.ratis.LogPositionService;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import java.time.Duration;
@@ -14,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -50,7 +53,7 @@ public final class LogPositionClient implements AutoCloseable {
             .build();
 
     private final byte[] groupId;
-    private final long silenceTimeoutNanos;
+    private final LongSupplier silenceTimeoutNanos;
     private final @Nullable SslContext tls;
     private final Map<String, PeerStream> streams = new ConcurrentHashMap<>();
     private final Thread sweeper = Thread.ofVirtual().name("peer-questions").unstarted(this::failOverdue);
@@ -58,13 +61,18 @@ public final class LogPositionClient implements AutoCloseable {
     private final Semaphore requestSent = new Semaphore(0);
     private volatile boolean sweeperIdle;
 
-    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls) {
-        this(groupId, tls, Duration.ofMillis(SILENCE_TIMEOUT_MILLIS));
+    /** @param starting see {@link FirstAnswerTimeout} */
+    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, BooleanSupplier starting) {
+        this(groupId, tls, () -> FirstAnswerTimeout.nanos(SILENCE_TIMEOUT_MILLIS * 1_000_000, starting.getAsBoolean()));
     }
 
     /** @param silenceTimeout how long a connection may stay without an answer */
     LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceTimeout) {
-        this.silenceTimeoutNanos = silenceTimeout.toNanos();
+        this(groupId, tls, silenceTimeout::toNanos);
+    }
+
+    private LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, LongSupplier silenceTimeoutNanos) {
+        this.silenceTimeoutNanos = silenceTimeoutNanos;
         this.groupId = groupId.toByteString().toByteArray();
         this.tls = GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(RaftTls.parameters(tls)));
         sweeper.start();
@@ -80,7 +88,8 @@ public final class LogPositionClient implements AutoCloseable {
      * discards them, because it does not know the method.
      */
     void sendPadding(RaftPeer peer) {
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(silenceTimeoutNanos, TimeUnit.NANOSECONDS);
+        CallOptions options =
+                CallOptions.DEFAULT.withDeadlineAfter(silenceTimeoutNanos.getAsLong(), TimeUnit.NANOSECONDS);
         var _ = ClientCalls.futureUnaryCall(streamTo(peer).channel.newCall(PADDING, options), new byte[PADDING_BYTES]);
     }
 
@@ -192,7 +201,7 @@ public final class LogPositionClient implements AutoCloseable {
                         .toList();
             }
             late.forEach(one -> one.answer().completeExceptionally(Status.DEADLINE_EXCEEDED.asException()));
-            if (silenceNanos > silenceTimeoutNanos) {
+            if (silenceNanos > silenceTimeoutNanos.getAsLong()) {
                 end(Status.DEADLINE_EXCEEDED);
             }
         }

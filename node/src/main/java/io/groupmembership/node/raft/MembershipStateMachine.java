@@ -88,6 +88,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         /** Ratis no longer uses the state machine. */
         void onClosed();
 
+        boolean isStarting();
+
         boolean isFitToLead();
 
         LogPosition.Condition condition();
@@ -120,8 +122,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         this.snapshotter = new Snapshotter(
                 holder,
                 storage,
-                RaftSettings.staggeredThreshold(snapshotEntries, nodeId),
-                RaftSettings.staggeredThreshold(logBytes, nodeId));
+                new Snapshotter.Thresholds(
+                        RaftSettings.staggeredThreshold(snapshotEntries, nodeId),
+                        RaftSettings.staggeredThreshold(logBytes, nodeId),
+                        RaftSettings.staggeredThreshold(RaftSettings.SNAPSHOT_AGE.toNanos(), nodeId)),
+                System::nanoTime);
         this.holder = holder;
         this.formats = formats;
         this.callbacks = callbacks;
@@ -144,6 +149,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public InboundReachability reachability() {
         return callbacks.reachability();
+    }
+
+    @Override
+    public boolean isStarting() {
+        return callbacks.isStarting();
     }
 
     @Override

@@ -252,7 +252,7 @@ public final class RaftNode implements Replica {
                 .setRaftGroup(RaftGroup.valueOf(groupId, RaftPeers.peer(identity.self())))
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();
-        ClientReconnector reconnector = new ClientReconnector(client);
+        ClientReconnector reconnector = new ClientReconnector(client, this::isStarting);
         BatchSender sender = new BatchSender(division, client, reconnector, scheduler);
         GroupCommit commit = new GroupCommit(
                 new SecureRandom().nextLong(),
@@ -265,7 +265,7 @@ public final class RaftNode implements Replica {
                 holder::whenApplied,
                 System::nanoTime);
         commit.start();
-        LogPositionClient positions = new LogPositionClient(groupId, tls);
+        LogPositionClient positions = new LogPositionClient(groupId, tls, this::isStarting);
         ReadIndexRounds reads = new ReadIndexRounds(
                 new DivisionReadPeers(division, positions),
                 holder::whenApplied,
@@ -276,7 +276,7 @@ public final class RaftNode implements Replica {
         PeerConditions conditions =
                 new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
         running = new ServerParts(server, division, sender, commit, positions, reads, conditions);
-        watchdog.start(division, conditions, () -> LeadershipTransfer.stepDown(server, division));
+        watchdog.start(division, conditions, this::isStarting, () -> LeadershipTransfer.stepDown(server, division));
         PeriodicJobs.schedule(
                 checks,
                 Duration.ZERO,
@@ -318,6 +318,11 @@ public final class RaftNode implements Replica {
         parts.commit.close();
         // not on this thread, which may be one that the server waits for
         Thread.ofPlatform().name("raft-close").daemon().start(() -> close(parts));
+    }
+
+    /** Whether this node has not caught up with the others since its start. */
+    private boolean isStarting() {
+        return !caughtUp;
     }
 
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
@@ -391,6 +396,11 @@ public final class RaftNode implements Replica {
             if (running != null) {
                 onFatalError("the Raft division closed", null);
             }
+        }
+
+        @Override
+        public boolean isStarting() {
+            return RaftNode.this.isStarting();
         }
 
         @Override
@@ -628,6 +638,11 @@ public final class RaftNode implements Replica {
     public RaftRole role() {
         ServerParts parts = running;
         return parts == null ? RaftRole.NONE : DivisionStatus.roleOf(parts.division, caughtUp);
+    }
+
+    @Override
+    public boolean isReady() {
+        return role().ready();
     }
 
     @Override

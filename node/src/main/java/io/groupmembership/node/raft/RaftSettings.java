@@ -34,6 +34,9 @@ final class RaftSettings {
 
     private static final long LOG_BYTES = 64L * 1024 * 1024;
 
+    /** Without this limit, an idle node would replay the ticks of up to 14 hours at its start. */
+    static final Duration SNAPSHOT_AGE = Duration.ofHours(1);
+
     private RaftSettings() {}
 
     static Path storageDirectory(NodeIdentity identity) {

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.node.tls.CipherSuites;
 import io.groupmembership.protocol.tls.PeerGroups;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import java.util.Optional;
@@ -38,6 +39,7 @@ final class RaftTls {
         // not OpenSSL: it reads the key only once, not at each handshake
         builder.setSslProvider(SslProvider.JDK);
         builder.setProtocols(ReloadingTls.PROTOCOL);
+        builder.setCipherSuites(CipherSuites.TLS_1_3);
         return builder.build();
     }
 }

@@ -47,6 +47,9 @@ class PodAccessApiTest {
                 .contains("pod-uid");
         assertThat(refusal("x.reborn.x", SHOP + "forged", "pod-1", "uid-1", "10.1.2.3:80"))
                 .contains("pod-uid");
+        // the API server knows another pod by this name
+        assertThat(refusal("x.reborn.x", SHOP + "forged", "pod-1", "uid-1b", "10.1.2.3:80"))
+                .contains("address");
         assertThat(refusal("x.pod1.x", SHOP + "forged", "pod-1", "uid-1", "10.9.9.9:80"))
                 .contains("address");
         assertThat(refusal("x.pod1.x", SHOP + "forged", "pod-1", "uid-1", "metadata.internal:80"))

@@ -18,7 +18,7 @@ record ConnectionWarmer(NodeList nodes, LockedAgentState state, Backoff backoff)
     private static final Duration PERIOD = Duration.ofSeconds(30);
 
     ConnectionWarmer(NodeList nodes, LockedAgentState state) {
-        this(nodes, state, new Backoff(PERIOD.dividedBy(8), PERIOD.multipliedBy(2), new Random()));
+        this(nodes, state, new Backoff(Duration.ofMillis(PERIOD.toMillis() / 8), PERIOD.plus(PERIOD), new Random()));
     }
 
     /** Waits for the lead, asks whether the node is ready, and waits until it is time to ask again. */

@@ -1,5 +1,13 @@
 package io.groupmembership.bench.training;
 
+import io.groupmembership.certificates.KeyedCertificate;
+import io.groupmembership.certificates.CertificateRequest;
+import io.groupmembership.certificates.CertificateAuthority;
+import java.util.List;
+import java.time.Instant;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -11,16 +19,40 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** An empty Kubernetes that grants every lease and stores nothing: enough for an operator to start and to lead. */
+/**
+ * A Kubernetes that grants every lease and stores nothing: enough for an operator to start and to lead. It has one
+ * running pod, to which every token belongs.
+ */
 final class StubKubernetes implements AutoCloseable {
     private static final String ALL_RIGHTS = """
             {"status":{"resourceRules":[{"apiGroups":["*"],"resources":["*"],"verbs":["*"]}]}}""";
     private static final String EMPTY_LIST = """
             {"metadata":{"resourceVersion":"1"},"items":[]}""";
 
+    private static final String TOKEN_REVIEW = """
+            {"status":{"authenticated":true,"audiences":["groupmembership.io"],"user":{
+            "username":"system:serviceaccount:default:default","groups":["system:serviceaccounts"],"extra":{
+            "authentication.kubernetes.io/pod-name":["agent"],"authentication.kubernetes.io/pod-uid":["uid"]}}}}""";
+    private static final String POD = """
+            {"metadata":{"uid":"uid","creationTimestamp":"2026-01-01T00:00:00Z",
+            "labels":{"groupmembership.io/group":"training"},"annotations":{"groupmembership.io/injected":"sidecar:1"}},
+            "spec":{"initContainers":[{"name":"groupmembership","restartPolicy":"Always"}],"containers":[{"name":"app"}]},
+            "status":{"podIPs":[{"ip":"127.0.0.1"}],
+            "containerStatuses":[{"name":"app","containerID":"c://1","state":{"running":{}}}]}}""";
+
     private final HttpsServer server;
 
-    StubKubernetes(TlsFiles files) throws IOException, TlsException {
+    /** @param credentials gets the files ca.crt and token, as a pod has them */
+    StubKubernetes(Path credentials) throws IOException, TlsException {
+        Duration life = Duration.ofDays(1);
+        CertificateAuthority authority = CertificateAuthority.create("kubernetes", life, Instant.now());
+        KeyedCertificate own = authority.issue(
+                CertificateRequest.node("kubernetes", List.of(), List.of("127.0.0.1"), life), Instant.now());
+        Files.writeString(credentials.resolve("ca.crt"), authority.keyed().certificatePem());
+        Files.writeString(credentials.resolve("tls.crt"), own.certificatePem());
+        Files.writeString(credentials.resolve("tls.key"), own.keyPem());
+        Files.writeString(credentials.resolve("token"), "header.claims.signature");
+        TlsFiles files = TlsFiles.in(credentials);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(ReloadingTls.of(files).sslContext()));
         server.createContext("/", StubKubernetes::answer);
@@ -49,6 +81,12 @@ final class StubKubernetes implements AutoCloseable {
             exchange.getResponseBody().flush();
         } else if (path.endsWith("/selfsubjectrulesreviews")) {
             send(exchange, 201, ALL_RIGHTS);
+        } else if (path.endsWith("/tokenreviews")) {
+            send(exchange, 201, TOKEN_REVIEW);
+        } else if (path.endsWith("/subjectaccessreviews")) {
+            send(exchange, 201, "{\"status\":{\"allowed\":true}}");
+        } else if (path.endsWith("/pods/agent")) {
+            send(exchange, 200, POD);
         } else if (!sent.isEmpty() && path.contains("/leases")) {
             send(exchange, 201, sent);
         } else if (!sent.isEmpty()) {

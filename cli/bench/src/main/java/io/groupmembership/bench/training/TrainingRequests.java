@@ -35,9 +35,12 @@ final class TrainingRequests {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
     private static final int ROUNDS = 3;
     private static final String ADMISSION_REVIEW = """
-            {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"u","namespace":"default",
-            "operation":"CREATE","object":{"metadata":{"name":"p","labels":{"groupmembership.io/group":"g"}},
-            "spec":{"containers":[{"name":"c","image":"i"}]}}}}""";
+            {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"u","namespace":"self-test",
+            "operation":"CREATE","resource":{"resource":"pods"},"object":{"apiVersion":"v1","kind":"Pod",
+            "metadata":{"name":"p","labels":{"groupmembership.io/group":"g"},
+            "annotations":{"groupmembership.io/run":"while-leader"}},
+            "spec":{"containers":[{"name":"c","image":"i","command":["c"],"resources":{"limits":{"cpu":"1"}},
+            "readinessProbe":{"httpGet":{"port":8080}}}]}}}}""";
 
     private final LocalCluster cluster;
     private final Connector administrator;
@@ -98,8 +101,16 @@ final class TrainingRequests {
     void toOperator(URI probes, URI webhook) {
         for (int round = 0; round < ROUNDS; round++) {
             get(probes, "/q/health/live", "/q/health/ready", "/q/metrics");
-            send(webhook, Request.write("POST", "/mutate", ADMISSION_REVIEW.getBytes(StandardCharsets.UTF_8)));
+            // only the second finds a cluster, and so injects a sidecar
+            for (String path : List.of("/mutate", "/mutate/self-test")) {
+                send(webhook, Request.write("POST", path, ADMISSION_REVIEW.getBytes(StandardCharsets.UTF_8)));
+            }
         }
+    }
+
+    /** Sends the requests of a kubelet to a node's health port. */
+    void toProbes(URI probes) {
+        get(probes, "/q/health/live", "/q/health/ready");
     }
 
     private HttpURLConnection watch(URI server, Request request) throws IOException {

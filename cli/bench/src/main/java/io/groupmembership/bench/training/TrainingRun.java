@@ -1,5 +1,6 @@
 package io.groupmembership.bench.training;
 
+import java.util.Objects;
 import static io.groupmembership.bench.training.AotProgram.STEP_TIMEOUT;
 
 import io.groupmembership.cli.CliFailure;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Lets the programs do their usual work for some seconds, while they record which classes they load.
  *
  * <ol>
- *   <li>Three nodes start, of which the first records. An operator starts and leads, in an empty Kubernetes.
+ *   <li>Three nodes start. An operator starts and leads, in a stub of Kubernetes, and injects a sidecar.
+ *   <li>The first node restarts, and records from then on.
  *   <li>An agent joins, and answers heartbeats and requests while its group changes.
  *   <li>The nodes serve clients and move the leadership.
  *   <li>The programs that record are stopped, which makes them write their recordings.
@@ -59,8 +61,9 @@ final class TrainingRun implements AutoCloseable {
     private final String unanswered;
     private final int operatorWebhook;
     private final int operatorProbes;
+    private final int nodeProbes;
 
-    /** @param pods whether to run as in pods: with TLS and a token, and an agent without a command */
+    /** @param pods whether to run as in pods: with TLS and Kubernetes access, and an agent without a command */
     TrainingRun(Path work, NodeLaunch launch, boolean pods, PrintStream out) throws IOException {
         this.work = work;
         this.pods = pods;
@@ -72,31 +75,32 @@ final class TrainingRun implements AutoCloseable {
         unanswered = "127.0.0.1:" + spare.udp();
         operatorWebhook = spare.client();
         operatorProbes = spare.admin();
+        nodeProbes = spare.raftAdmin();
         cluster = LocalCluster.create(work.resolve("cluster"), ports.subList(0, NODES), launch);
         recorded = cluster.nodeIds().getFirst();
     }
 
     void record(Optional<AotProgram> node, Optional<AotProgram> agent, Optional<AotProgram> operator)
             throws IOException, InterruptedException, TlsException {
-        if (pods) {
-            cluster.useTls();
-            requireToken();
-        }
+        List<String> settings = pods ? prepareKubernetes() : List.of();
         for (String nodeId : cluster.nodeIds()) {
-            if (nodeId.equals(recorded) && node.isPresent()) {
-                cluster.start(nodeId, node.get().recordingArguments().toArray(String[]::new));
-            } else {
-                // it ends before the second compiler pays off
-                cluster.start(nodeId, "-XX:TieredStopAtLevel=1");
-            }
+            // it ends before the second compiler pays off
+            start(nodeId, settings, List.of("-XX:TieredStopAtLevel=1"));
         }
         TrainingRequests requests = new TrainingRequests(cluster, recorded, unanswered, out);
         if (operator.isPresent()) {
             runOperator(operator.get(), requests);
         }
         cluster.awaitReady(STEP_TIMEOUT);
+        if (node.isPresent()) {
+            requests.toNode(1);
+            cluster.stop(recorded, STEP_TIMEOUT);
+            start(recorded, settings, node.get().recordingArguments());
+            cluster.awaitReady(STEP_TIMEOUT);
+        }
         requests.moveLeadership(recorded);
         requests.toNode(1);
+        requests.toProbes(URI.create("http://127.0.0.1:" + nodeProbes));
         if (agent.isPresent()) {
             runAgent(agent.get(), requests);
         }
@@ -116,37 +120,32 @@ final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** Writes the agent's token, and a policy that accepts it. Administrators need no rule. */
-    private void requireToken() throws IOException {
-        String token = UUID.randomUUID().toString();
-        Files.writeString(work.resolve("token"), token);
-        Files.writeString(cluster.directory().policyFile(), """
-                tokens:
-                  - {name: agent, sha256: "%s"}
-                rules:
-                  - {users: [agent], verbs: ["*"], resources: ["*"], namespaces: ["*"]}
-                """.formatted(sha256(token)));
+    private void start(String nodeId, List<String> settings, List<String> jvmArguments) throws IOException {
+        List<String> all = new ArrayList<>(settings);
+        if (nodeId.equals(recorded)) {
+            all.add("-Dgm.health-port=" + nodeProbes);
+        }
+        all.addAll(jvmArguments);
+        cluster.start(nodeId, all.toArray(String[]::new));
     }
 
-    private static String sha256(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+    /** Turns TLS on, and starts the API server. Returns the settings with which nodes use it. */
+    private List<String> prepareKubernetes() throws IOException, TlsException {
+        cluster.useTls();
+        kubernetes = new StubKubernetes(work);
+        return List.of(
+                "-Dgm.access=kubernetes",
+                "-Dgm.kubernetes-url=" + kubernetes.url(),
+                "-Dgm.kubernetes-credentials=" + work);
     }
 
     private void runOperator(AotProgram program, TrainingRequests requests)
-            throws IOException, InterruptedException, TlsException {
-        TlsFiles certificate =
-                TlsFiles.in(cluster.directory().tls().certificates().directory(recorded));
-        kubernetes = new StubKubernetes(certificate);
+            throws IOException, InterruptedException {
         Map<String, String> settings = new HashMap<>();
         settings.put("GM_ROLE", "controller");
         settings.put("OPERATOR_NAMESPACE", "groupmembership-system");
-        settings.put("KUBERNETES_MASTER", kubernetes.url());
-        settings.put("KUBERNETES_CERTS_CA_FILE", certificate.ca().toString());
+        settings.put("KUBERNETES_MASTER", Objects.requireNonNull(kubernetes).url());
+        settings.put("KUBERNETES_CERTS_CA_FILE", work.resolve("ca.crt").toString());
         settings.put("KUBERNETES_AUTH_TOKEN", "token");
         // it must never find the Kubernetes of the user or of the build machine
         settings.put("KUBERNETES_AUTH_TRYKUBECONFIG", "false");

@@ -5,7 +5,11 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** Trusts certificates signed by the current CAs. If groups are given, the certificate must have one of them. */
 final class ReloadingTrustManager extends X509ExtendedTrustManager {
@@ -70,8 +74,33 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
             checkServerTrusted(chain, authType);
             return;
         }
-        live.current().trust().checkServerTrusted(chain, authType, socket);
+        if (socket instanceof SSLSocket tls && namesPeerExactly(chain[0], tls.getHandshakeSession())) {
+            checkAllButName(chain, authType, tls);
+        } else {
+            live.current().trust().checkServerTrusted(chain, authType, socket);
+        }
         checkGroup(chain);
+    }
+
+    private static boolean namesPeerExactly(X509Certificate certificate, @Nullable SSLSession session)
+            throws CertificateException {
+        return session != null
+                && session.getPeerHost() != null
+                && ExactHostName.isIn(certificate, session.getPeerHost());
+    }
+
+    /** Still passes the socket, because the JDK takes the permitted algorithms from it. */
+    private void checkAllButName(X509Certificate[] chain, String authType, SSLSocket socket)
+            throws CertificateException {
+        SSLParameters before = socket.getSSLParameters();
+        SSLParameters withoutName = socket.getSSLParameters();
+        withoutName.setEndpointIdentificationAlgorithm("");
+        socket.setSSLParameters(withoutName);
+        try {
+            live.current().trust().checkServerTrusted(chain, authType, socket);
+        } finally {
+            socket.setSSLParameters(before);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.groupmembership.protocol.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
@@ -11,6 +12,7 @@ import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.OpensslIssuer.KeyForm;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,12 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Needs("openssl")
@@ -91,6 +95,37 @@ class ReloadingTlsTest {
         SSLContext both = ReloadingTls.of(TlsFiles.in(files)).sslContext();
 
         assertThat(talk(both, both, ReloadingTls.PROTOCOL)).isEqualTo("TLSv1.3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "node.example.com, DNS:node.example.com, true",
+        "node.example.com, DNS:NODE.example.com, true",
+        "node.example.com, DNS:*.example.com, true",
+        "node.example.com, DNS:other.example.com, false",
+        "node.example.com, DNS:node.example.com.org, false",
+        "node.example.com, URI:dns:node.example.com, false",
+        "10.0.0.1, IP:10.0.0.1, true",
+        "10.0.0.1, DNS:10.0.0.1, false"
+    })
+    void aServerMustHaveTheNameThatTheClientAsksFor(String host, String name, boolean accepted) throws Exception {
+        Path files =
+                OpensslIssuer.create(root).issue("node", KeyForm.values()[0], "/CN=node", "subjectAltName=" + name);
+        SSLContext both = ReloadingTls.of(TlsFiles.in(files)).sslContext();
+
+        assertThat(catchIOException(() -> talk(both, both, ReloadingTls.PROTOCOL, host)) == null)
+                .isEqualTo(accepted);
+    }
+
+    @Test
+    void theRightNameDoesNotExcuseAServerOfAnotherCa() throws Exception {
+        write(serverFiles, ca.keyed().certificatePem(), node(other));
+        SSLContext server = ReloadingTls.of(TlsFiles.in(serverFiles)).sslContext();
+        SSLContext client = ReloadingTls.of(TlsFiles.in(clientFiles)).sslContext();
+
+        assertThatIOException()
+                .isThrownBy(() -> talk(server, client, ReloadingTls.PROTOCOL))
+                .withMessageContaining("PKIX");
     }
 
     @Test
@@ -239,6 +274,11 @@ class ReloadingTlsTest {
 
     /** Says what was spoken; a byte goes both ways, since a server refuses a client after the client's handshake. */
     private static String talk(SSLContext server, SSLContext client, String protocol) throws Exception {
+        return talk(server, client, protocol, "localhost");
+    }
+
+    /** @param host the name that the server's certificate must have; the connection goes to loopback anyway */
+    private static String talk(SSLContext server, SSLContext client, String protocol, String host) throws Exception {
         try (SSLServerSocket listening =
                 (SSLServerSocket) server.getServerSocketFactory().createServerSocket(0)) {
             listening.setSSLParameters(ReloadingTls.limited(listening.getSSLParameters()));
@@ -250,8 +290,11 @@ class ReloadingTlsTest {
                     // the client sees the end of the connection
                 }
             });
-            try (SSLSocket socket =
-                    (SSLSocket) client.getSocketFactory().createSocket("localhost", listening.getLocalPort())) {
+            try (SSLSocket socket = (SSLSocket) client.getSocketFactory()
+                    .createSocket(new Socket("localhost", listening.getLocalPort()), host, 1, true)) {
+                SSLParameters parameters = socket.getSSLParameters();
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                socket.setSSLParameters(parameters);
                 socket.setSoTimeout(5_000);
                 socket.setEnabledProtocols(new String[] {protocol});
                 socket.getOutputStream().write(7);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
 import io.groupmembership.node.dns.RememberingResolver;
+import io.groupmembership.node.tls.CipherSuites;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,6 +17,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +37,7 @@ final class ApiServerClient {
     static final int MAX_IN_FLIGHT = 64;
     static final String UNREACHABLE = "the Kubernetes API server can't be reached";
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerClient.class);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_BYTES = 1 << 20;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -74,10 +78,13 @@ final class ApiServerClient {
         }
     }
 
-    private HttpClient client(SSLContext trust) {
+    private static HttpClient client(SSLContext trust) {
+        SSLParameters parameters = trust.getDefaultSSLParameters();
+        parameters.setCipherSuites(
+                CipherSuites.fastestFirst(List.of(parameters.getCipherSuites())).toArray(String[]::new));
         return HttpClient.newBuilder()
                 .sslContext(trust)
-                .connectTimeout(timeout)
+                .sslParameters(parameters)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .build();
     }
@@ -106,12 +113,20 @@ final class ApiServerClient {
         }
     }
 
+    /**
+     * Opens the connection in the background. The first call loads many classes and makes a slow handshake, so it gets
+     * more time than the others, which would give up and begin again.
+     */
+    void connect() {
+        var _ = send("/version", Optional.empty(), FIRST_TIMEOUT);
+    }
+
     CompletableFuture<Response> get(String path) {
-        return send(path, Optional.empty());
+        return send(path, Optional.empty(), timeout);
     }
 
     CompletableFuture<Response> post(String path, JsonNode body) {
-        return send(path, Optional.of(body));
+        return send(path, Optional.of(body), timeout);
     }
 
     boolean isUnreachable() {
@@ -132,7 +147,7 @@ final class ApiServerClient {
         return failures.get();
     }
 
-    private CompletableFuture<Response> send(String path, Optional<JsonNode> body) {
+    private CompletableFuture<Response> send(String path, Optional<JsonNode> body, Duration callTimeout) {
         if (!permits.tryAcquire()) {
             failures.incrementAndGet();
             return CompletableFuture.completedFuture(Response.none(
@@ -144,7 +159,7 @@ final class ApiServerClient {
         try {
             calls.incrementAndGet();
             HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path))
-                    .timeout(timeout)
+                    .timeout(callTimeout)
                     .header("Authorization", "Bearer " + now.files.token())
                     .header("Accept", "application/json");
             body.ifPresent(json -> request.header("Content-Type", "application/json")
@@ -161,7 +176,7 @@ final class ApiServerClient {
         CompletableFuture<HttpResponse<byte[]>> sent = call;
         // the request's own timeout covers only the headers of the answer
         return sent.copy()
-                .orTimeout(timeout.toMillis() + 500, TimeUnit.MILLISECONDS)
+                .orTimeout(callTimeout.toMillis() + 500, TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
                     permits.release();
                     reachability.onCallEnded(mark);

@@ -9,7 +9,6 @@ import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.protocol.PodRun;
-import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -18,8 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Builds requests to the API server and reads its answers: TokenReview and SubjectAccessReview, and a pod's addresses
- * and label.
+ * Builds requests to the API server and reads its answers: TokenReview and SubjectAccessReview, and a pod's label.
  */
 final class ApiServerMessages {
     static final String AUDIENCE = "groupmembership.io";
@@ -109,27 +107,6 @@ final class ApiServerMessages {
 
     static String podPath(PodIdentity pod) {
         return "/api/v1/namespaces/" + pod.namespace() + "/pods/" + pod.name();
-    }
-
-    /** The pod's addresses: an empty set if the pod is gone, an empty optional if the API server could not answer. */
-    static Optional<Set<InetAddress>> addresses(ApiServerClient.Response answer, PodIdentity pod) {
-        if (answer.status() == 404) {
-            return Optional.of(Set.of());
-        }
-        if (answer.status() != 200) {
-            return Optional.empty();
-        }
-        Set<InetAddress> addresses = new HashSet<>();
-        if (pod.uid().equals(answer.json().path("metadata").path("uid").asText(""))) {
-            for (JsonNode one : answer.json().path("status").path("podIPs")) {
-                try {
-                    addresses.add(InetAddress.ofLiteral(one.path("ip").asText("")));
-                } catch (IllegalArgumentException e) {
-                    // ignore addresses that can't be parsed
-                }
-            }
-        }
-        return Optional.of(addresses);
     }
 
     /** Nodes may read pods only in namespaces that have members, so 403 means that the pod is not about to join. */

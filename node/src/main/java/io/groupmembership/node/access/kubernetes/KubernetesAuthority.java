@@ -9,7 +9,6 @@ import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.ExpiringCache;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +20,8 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Asks the API server for a token's user (TokenReview), a caller's rights (SubjectAccessReview) and a pod's addresses
- * and label. Answers are cached for ten seconds, refusals for three, and failures to get an answer for one.
+ * Asks the API server for a token's user (TokenReview), a caller's rights (SubjectAccessReview) and a pod's
+ * label. Answers are cached for ten seconds, refusals for three, and failures to get an answer for one.
  */
 public final class KubernetesAuthority implements AccessAuthority {
     private static final Duration ALLOWED_TTL = Duration.ofSeconds(10);
@@ -46,7 +45,6 @@ public final class KubernetesAuthority implements AccessAuthority {
     private final ExpiringCache<String, AccessDecision> decisions;
     private final ExpiringCache<String, AccessDecision> namespaces;
     private final ExpiringCache<String, AccessDecision> labels;
-    private final ExpiringCache<PodIdentity, Optional<Set<InetAddress>>> addresses;
     private final Optional<String> allowedNamespaces;
 
     /** The namespace that the nodes run in, or empty if it is unknown. */
@@ -79,11 +77,6 @@ public final class KubernetesAuthority implements AccessAuthority {
                 },
                 clock);
         decisions = decisions(clock);
-        addresses = new ExpiringCache<>(
-                MAX_ANSWERS,
-                answer -> answer.isPresent() && !answer.get().isEmpty(),
-                answer -> answer.isPresent() && !answer.get().isEmpty() ? ALLOWED_TTL : UNKNOWN_TTL,
-                clock);
     }
 
     private static ExpiringCache<String, AccessDecision> decisions(LongSupplier clock) {
@@ -96,6 +89,11 @@ public final class KubernetesAuthority implements AccessAuthority {
                     case AccessDecision.Unknown _ -> UNKNOWN_TTL;
                 },
                 clock);
+    }
+
+    @Override
+    public void connect() {
+        server.connect();
     }
 
     @Override
@@ -186,13 +184,5 @@ public final class KubernetesAuthority implements AccessAuthority {
                 AccessPolicy.sha256(pod.uid() + "/" + group),
                 () -> server.get(ApiServerMessages.podPath(pod))
                         .thenApply(answer -> ApiServerMessages.labelled(answer, pod, group))));
-    }
-
-    @Override
-    public CompletableFuture<Optional<Set<InetAddress>>> addressesOf(PodIdentity pod) {
-        return addresses.get(
-                pod,
-                () -> server.get(ApiServerMessages.podPath(pod))
-                        .thenApply(answer -> ApiServerMessages.addresses(answer, pod)));
     }
 }

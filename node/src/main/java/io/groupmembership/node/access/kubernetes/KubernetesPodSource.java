@@ -67,7 +67,10 @@ public final class KubernetesPodSource implements PodSource {
     private PodLookup read(ApiServerClient.Response answer) {
         answered |= answer.status() != 0;
         return switch (answer.status()) {
-            case 200 -> new PodLookup.Found(PodParser.read(answer.json(), serverTime(answer.date(), Instant.now())));
+            case 200 ->
+                new PodLookup.Found(
+                        PodParser.read(answer.json(), serverTime(answer.date(), Instant.now())),
+                        PodParser.ips(answer.json()));
             case 404 -> new PodLookup.NotFound();
             case 401, 403 -> required ? unanswered(answer) : new PodLookup.NotAllowed();
             default -> required || answered || !recordSilenceAndCheckTimeout() ? unanswered(answer) : startBackoff();
@@ -99,6 +102,11 @@ public final class KubernetesPodSource implements PodSource {
                 answer.status() == 0
                         ? answer.problem()
                         : "the Kubernetes API server answered " + answer.status() + " to a request for a pod");
+    }
+
+    @Override
+    public void connect() {
+        server.connect();
     }
 
     @Override

@@ -4,13 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.membership.pod.ObservedPod;
 import io.groupmembership.membership.pod.ObservedPod.RestartPolicy;
 import io.groupmembership.protocol.PodRun;
+import java.net.InetAddress;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
@@ -52,6 +55,18 @@ final class PodParser {
                 spec.path("hostNetwork").asBoolean(false)
                         ? List.of()
                         : status.path("podIPs").findValuesAsText("ip"));
+    }
+
+    static Set<InetAddress> ips(JsonNode pod) {
+        Set<InetAddress> ips = new HashSet<>();
+        for (JsonNode one : pod.path("status").path("podIPs")) {
+            try {
+                ips.add(InetAddress.ofLiteral(one.path("ip").asText("")));
+            } catch (IllegalArgumentException e) {
+                // ignore addresses that can't be parsed
+            }
+        }
+        return ips;
     }
 
     /** A container's own policy overrides the pod's, and a rule of any container may restart all of them. */

@@ -6,6 +6,7 @@ import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.PodSelfAccess;
 import io.groupmembership.node.access.PodSource.PodIdentity;
+import io.groupmembership.node.access.PodSource.PodLookup;
 import io.groupmembership.node.http.auth.AccessAudit;
 import io.groupmembership.node.http.auth.AccessGrant;
 import io.groupmembership.node.http.auth.AccessGuard;
@@ -44,11 +45,11 @@ class JoinGuard {
     }
 
     /** Completes if all may join, and fails with a problem otherwise. */
-    CompletableFuture<?> admit(RoutingContext http, GroupKey group, List<Joiner> joiners) {
+    CompletableFuture<?> admit(RoutingContext http, GroupKey group, List<Joiner> joiners, JoiningPod joining) {
         Optional<AccessGrant> grant = AccessGrant.of(http).filter(AccessGrant::isSelfJoin);
         return grant.isEmpty()
                 ? checkAddresses(http, joiners)
-                : admit(http, grant.get(), group, joiners).thenCompose(_ -> checkAddresses(http, joiners));
+                : admit(http, grant.get(), group, joiners, joining).thenCompose(_ -> checkAddresses(http, joiners));
     }
 
     private CompletableFuture<?> checkAddresses(RoutingContext http, List<Joiner> joiners) {
@@ -57,7 +58,7 @@ class JoinGuard {
     }
 
     private CompletableFuture<Boolean> admit(
-            RoutingContext http, AccessGrant grant, GroupKey group, List<Joiner> joiners) {
+            RoutingContext http, AccessGrant grant, GroupKey group, List<Joiner> joiners, JoiningPod joining) {
         PodIdentity pod = grant.caller().pod().orElseThrow();
         Optional<String> other = joiners.stream()
                 .flatMap(
@@ -75,27 +76,34 @@ class JoinGuard {
                 .orElseThrow()
                 .decideOnNamespace(pod.namespace())
                 .thenCompose(decision -> switch (decision) {
-                    case AccessDecision.Allow _ -> checkPodAddresses(http, grant, pod, joiners);
+                    case AccessDecision.Allow _ ->
+                        joining.lookUp()
+                                .thenCompose(lookup -> checkPodAddresses(http, grant, joiners, addresses(pod, lookup)));
                     case AccessDecision.Deny(String reason) -> authorizeByRight(http, grant, reason);
                     case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
                 });
     }
 
-    private CompletableFuture<Boolean> checkPodAddresses(
-            RoutingContext http, AccessGrant grant, PodIdentity pod, List<Joiner> joiners) {
-        return control.authority().orElseThrow().addressesOf(pod).thenCompose(addresses -> {
-            if (addresses.isEmpty()) {
+    /** A pod that is gone, or whose name another pod has taken, has no addresses. */
+    private static Set<InetAddress> addresses(PodIdentity pod, PodLookup lookup) {
+        return switch (lookup) {
+            case PodLookup.Found found when found.pod().uid().equals(pod.uid()) -> found.ips();
+            case PodLookup.Found _, PodLookup.NotFound _ -> Set.of();
+            case PodLookup.NotAllowed _, PodLookup.Unavailable _ ->
                 throw Problems.unavailable("the Kubernetes API server did not tell the addresses of pod " + pod.name());
-            }
-            Optional<String> foreign = joiners.stream()
-                    .flatMap(joiner -> addressProblem(joiner, addresses.get()).stream())
-                    .findFirst();
-            if (foreign.isPresent()) {
-                return authorizeByRight(http, grant, foreign.get());
-            }
-            audit.logAllowed(http, grant.caller(), grant.wanted(), "the pod itself");
-            return CompletableFuture.completedFuture(true);
-        });
+        };
+    }
+
+    private CompletableFuture<Boolean> checkPodAddresses(
+            RoutingContext http, AccessGrant grant, List<Joiner> joiners, Set<InetAddress> addresses) {
+        Optional<String> foreign = joiners.stream()
+                .flatMap(joiner -> addressProblem(joiner, addresses).stream())
+                .findFirst();
+        if (foreign.isPresent()) {
+            return authorizeByRight(http, grant, foreign.get());
+        }
+        audit.logAllowed(http, grant.caller(), grant.wanted(), "the pod itself");
+        return CompletableFuture.completedFuture(true);
     }
 
     private static Optional<String> addressProblem(Joiner joiner, Set<InetAddress> addresses) {

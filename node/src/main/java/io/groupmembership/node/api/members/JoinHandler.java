@@ -7,6 +7,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.api.state.RequestDigest;
 import io.groupmembership.node.api.state.StateWriter;
 import io.groupmembership.node.raft.replica.Replica;
@@ -42,9 +43,16 @@ class JoinHandler {
     private final JoinGuard guard;
     private final RestoreWaitGuard restoreWait;
     private final PodRunChecker runs;
+    private final PodSource pods;
 
     JoinHandler(
-            Replica replica, StateWriter writes, JoinGuard guard, RestoreWaitGuard restoreWait, PodRunChecker runs) {
+            Replica replica,
+            StateWriter writes,
+            JoinGuard guard,
+            RestoreWaitGuard restoreWait,
+            PodRunChecker runs,
+            PodSource pods) {
+        this.pods = pods;
         this.replica = replica;
         this.writes = writes;
         this.guard = guard;
@@ -102,9 +110,11 @@ class JoinHandler {
                     request.joiners().forEach(joiner -> addTo(digest, joiner));
                     request.kept().forEach(digest::add);
                 });
-        return guard.admit(http, group, request.joiners())
+        JoiningPod pod = new JoiningPod(
+                pods, group.namespace(), request.joiners().getFirst().spec().memberId());
+        return guard.admit(http, group, request.joiners(), pod)
                 .thenCompose(_ -> restoreWait.admit(request.joiners()))
-                .thenCompose(_ -> runs.bind(group, request.joiners()))
+                .thenCompose(_ -> runs.bind(group, request.joiners(), pod))
                 .thenCompose(bound -> new JoinProposer(replica, writes, request, key, bound).commit());
     }
 

@@ -63,7 +63,7 @@ class PodRunChecker {
      * Completes with the joiners, with the run added to their metadata, or fails with a problem if the application is
      * not running. Batches are not checked, because agents join one by one.
      */
-    CompletableFuture<List<Joiner>> bind(GroupKey group, List<Joiner> joiners) {
+    CompletableFuture<List<Joiner>> bind(GroupKey group, List<Joiner> joiners, JoiningPod joining) {
         if (pods.equals(PodSource.NONE) || joiners.size() != 1) {
             return CompletableFuture.completedFuture(joiners);
         }
@@ -72,8 +72,8 @@ class PodRunChecker {
         if (uid.isEmpty() || !joiner.spec().hasAgent()) {
             return CompletableFuture.completedFuture(joiners);
         }
-        return pods.lookUp(group.namespace(), joiner.spec().memberId()).thenCompose(lookup -> switch (lookup) {
-            case PodLookup.Found(ObservedPod pod)
+        return joining.lookUp().thenCompose(lookup -> switch (lookup) {
+            case PodLookup.Found(ObservedPod pod, _)
             when pod.uid().equals(uid.get()) -> bind(group, joiner, pod).thenApply(List::of);
             case PodLookup.Unavailable(String reason) ->
                 throw Problems.unavailable("the pod can't be checked: " + reason);
@@ -175,9 +175,9 @@ class PodRunChecker {
                 ? new RunStatus.Ended(false, "the pod was deleted")
                 : new RunStatus.Running();
         return switch (lookup) {
-            case PodLookup.Found(ObservedPod pod) when !PodJoinDecision.belongsTo(member, pod) -> ofGone;
-            case PodLookup.Found(ObservedPod pod) when pod.deleting() -> new RunStatus.Running();
-            case PodLookup.Found(ObservedPod pod) ->
+            case PodLookup.Found(ObservedPod pod, _) when !PodJoinDecision.belongsTo(member, pod) -> ofGone;
+            case PodLookup.Found(ObservedPod pod, _) when pod.deleting() -> new RunStatus.Running();
+            case PodLookup.Found(ObservedPod pod, _) ->
                 PodRun.ofMember(member.metadata()).isPresent()
                         ? PodJoinDecision.status(pod, group.name(), member)
                         : PodRunRules.statusOfReportedEnd(

@@ -132,6 +132,8 @@ public class AccessProducers {
     }
 
     void onStart(@Observes StartupEvent start, Vertx vertx, AccessControl control, PodSource pods) {
+        control.authority().ifPresent(AccessAuthority::connect);
+        pods.connect();
         long _ = vertx.setPeriodic(
                 REFRESH_INTERVAL.toMillis(),
                 _ -> vertx.executeBlocking(() -> {

@@ -193,7 +193,10 @@ public final class BatchSender implements AutoCloseable {
 
     private void retry(Message batch, BooleanSupplier stillAwaited, CompletableFuture<Reply> reply) {
         try {
-            var _ = scheduler.schedule(() -> attempt(batch, stillAwaited, reply), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = scheduler.schedule(
+                    () -> attempt(batch, stillAwaited, reply),
+                    RETRY_MILLIS * ElectionTimeout.factor(division),
+                    TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             reply.completeExceptionally(new UnavailableException("this node is shutting down", true));
         }

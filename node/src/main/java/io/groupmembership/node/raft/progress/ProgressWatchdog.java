@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
@@ -23,13 +24,18 @@ public final class ProgressWatchdog implements AutoCloseable {
     private volatile boolean fitToLead = true;
     private volatile Optional<RaftState.Stall> stall = Optional.empty();
     private long steppedDownInTerm = -1;
+    private int starvationFactor = 1;
 
     /** After it has stepped down, this node lets the others elect a leader, although its log may be the longest. */
     private long abstainUntilNanos = System.nanoTime();
 
-    /** @param stepDown ends this node's term as the leader; must return at once */
-    public void start(RaftServer.Division division, PeerConditions conditions, Runnable stepDown) {
-        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, conditions, stepDown));
+    /**
+     * @param starting whether this node has not caught up with the others since its start
+     * @param stepDown ends this node's term as the leader; must return at once
+     */
+    public void start(
+            RaftServer.Division division, PeerConditions conditions, BooleanSupplier starting, Runnable stepDown) {
+        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, conditions, starting, stepDown));
     }
 
     /** Records that a loop has run, and how soon it should run again. */
@@ -46,12 +52,15 @@ public final class ProgressWatchdog implements AutoCloseable {
         return stall;
     }
 
-    private void run(RaftServer.Division division, PeerConditions conditions, Runnable stepDown) {
+    private void run(
+            RaftServer.Division division, PeerConditions conditions, BooleanSupplier starting, Runnable stepDown) {
         StallDetector stalls = new StallDetector(System.nanoTime());
         CpuStarvation starvation = new CpuStarvation(CpuWaitTime::waitedNanos, System.nanoTime());
         try {
             while (!closed) {
-                stretchTimeouts(division, starvation.onWakeUp(System.nanoTime()));
+                reportStarvation(starvation.onWakeUp(System.nanoTime()));
+                int startFactor = starting.getAsBoolean() ? ElectionTimeout.factorWhileStarting(division) : 1;
+                ElectionTimeout.setFactor(division, Math.max(starvationFactor, startFactor));
                 try {
                     check(division, conditions, stalls, stepDown);
                     starvation.onCommitIndex(division.getRaftLog().getLastCommittedIndex(), System.nanoTime());
@@ -103,9 +112,9 @@ public final class ProgressWatchdog implements AutoCloseable {
         }
     }
 
-    private void stretchTimeouts(RaftServer.Division division, int factor) {
-        if (factor != ElectionTimeout.factor(division)) {
-            ElectionTimeout.setFactor(division, factor);
+    private void reportStarvation(int factor) {
+        if (factor != starvationFactor) {
+            starvationFactor = factor;
             LOG.warn(
                     factor == 1
                             ? "this node has enough processor time again"

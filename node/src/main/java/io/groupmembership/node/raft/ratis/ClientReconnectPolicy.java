@@ -10,6 +10,7 @@ import java.time.Duration;
  *   <li>A connection that reports an error is replaced.
  *   <li>If a request is late, the connection is replaced only if nothing else has been answered since.
  *   <li>A new connection has four seconds for its first answer, because setting it up takes several round trips.
+ *       On a starting node, it has longer: see {@link FirstAnswerTimeout}.
  *   <li>Requests that were sent before the connection was opened don't count: they may report the end of the old one.
  * </ol>
  */
@@ -40,8 +41,10 @@ final class ClientReconnectPolicy {
     }
 
     /** Returns whether to replace the connection after a request that was not answered in time. */
-    boolean onTimeout(long sentNanos, long nowNanos) {
-        boolean silent = answered ? answeredNanos - sentNanos < 0 : nowNanos - openedNanos >= FIRST_ANSWER_NANOS;
+    boolean onTimeout(long sentNanos, boolean starting, long nowNanos) {
+        boolean silent = answered
+                ? answeredNanos - sentNanos < 0
+                : nowNanos - openedNanos >= FirstAnswerTimeout.nanos(FIRST_ANSWER_NANOS, starting);
         return silent && onError(sentNanos, nowNanos);
     }
 

@@ -3,6 +3,7 @@ package io.groupmembership.node.raft.ratis;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
@@ -13,9 +14,12 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
  */
 public final class ClientReconnector {
     private final RaftClient client;
+    private final BooleanSupplier starting;
     private final Map<RaftPeerId, ClientReconnectPolicy> connections = new HashMap<>();
 
-    public ClientReconnector(RaftClient client) {
+    /** @param starting see {@link FirstAnswerTimeout} */
+    public ClientReconnector(RaftClient client, BooleanSupplier starting) {
+        this.starting = starting;
         this.client = client;
     }
 
@@ -47,6 +51,8 @@ public final class ClientReconnector {
         ClientReconnectPolicy connection = connections.computeIfAbsent(peer, _ -> new ClientReconnectPolicy(sentNanos));
         long now = System.nanoTime();
         boolean late = cause instanceof TimeoutException || cause instanceof TimeoutIOException;
-        return late ? connection.onTimeout(sentNanos, now) : connection.onError(sentNanos, now);
+        return late
+                ? connection.onTimeout(sentNanos, starting.getAsBoolean(), now)
+                : connection.onError(sentNanos, now);
     }
 }

@@ -15,6 +15,14 @@ public final class ElectionTimeout {
                 division, division.properties().minRpcTimeout().multiply(2.0 * factor));
     }
 
+    /**
+     * Returns the factor for a node that has not caught up since its start. A new leader's first heartbeats wait for
+     * handshakes, which may take seconds then, and without this the nodes would elect again.
+     */
+    public static int factorWhileStarting(RaftServer.Division division) {
+        return Math.clamp(2_000 / division.properties().minRpcTimeoutMs(), 1, 4);
+    }
+
     /** Returns the current factor. It also applies to the timeouts after which connections are replaced. */
     public static int factor(RaftServer.Division division) {
         return Math.max(

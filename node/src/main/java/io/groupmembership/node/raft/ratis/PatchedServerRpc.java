@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -19,6 +20,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /**
@@ -59,10 +61,11 @@ public final class PatchedServerRpc implements GrpcServices {
         // a candidate has voted for itself
         node.beforeVote();
         RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-        int factor = Divisions.of(replies.server(), request.getServerRequest())
-                .map(ElectionTimeout::factor)
-                .orElse(1);
-        if (votes.checkReconnect(peer, factor, System.nanoTime())) {
+        Optional<RaftServer.Division> division = Divisions.of(replies.server(), request.getServerRequest());
+        // the short timeout of the first election is also how long a candidate waits for the answers
+        division.ifPresent(RatisInternals::endFirstElection);
+        int factor = division.map(ElectionTimeout::factor).orElse(1);
+        if (votes.checkReconnect(peer, factor, node.isStarting(), System.nanoTime())) {
             reconnect(peer);
         }
         RequestVoteReplyProto reply = grpc.requestVote(request);

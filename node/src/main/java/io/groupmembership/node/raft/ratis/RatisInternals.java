@@ -42,6 +42,7 @@ final class RatisInternals {
             Object.class,
             AtomicBoolean.class);
     private static final Method START_AS = method("RaftServerImpl", "startAsPeer", RaftPeerRole.class);
+    private static final Method END_FIRST_ELECTION = method("RaftServerImpl", "setFirstElection", Object.class);
     private static final Method ROLE = method("RaftServerImpl", "getRole");
     private static final Method PAUSE_ELECTIONS = method("RoleInfo", "setLeaderElectionPause", boolean.class);
     private static final Method IS_RUNNING = method("LeaderStateImpl", "isRunning");
@@ -89,6 +90,11 @@ final class RatisInternals {
     /** Lets a node that is starting vote, and starts its election timer. */
     static void startAsFollower(RaftServer.Division division) {
         call(START_AS, division, RaftPeerRole.FOLLOWER);
+    }
+
+    /** Makes a server use the ordinary election timeout from now on, instead of the short one of its start. */
+    static void endFirstElection(RaftServer.Division division) {
+        call(END_FIRST_ELECTION, division, "a request for votes");
     }
 
     /** While elections are paused, a node whose timer expires becomes a candidate, but asks for no votes. */

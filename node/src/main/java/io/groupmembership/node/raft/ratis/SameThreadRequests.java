@@ -35,10 +35,21 @@ public record SameThreadRequests(RaftServer server) implements InvocationHandler
         }
     }
 
+    /**
+     * Removes the reason from the refusal of a new leader that is still applying its log. Ratis's client would give up
+     * its stream for that reason, so each retry would cost both nodes a TLS handshake.
+     */
+    private static RaftClientReply keepingTheStream(RaftClientRequest request, RaftClientReply reply) {
+        return reply.getLeaderNotReadyException() == null
+                ? reply
+                : RaftClientReply.newBuilder().setRequest(request).build();
+    }
+
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("submitClientRequestAsync")) {
-            return submit(server, (RaftClientRequest) arguments[0]);
+            RaftClientRequest request = (RaftClientRequest) arguments[0];
+            return submit(server, request).thenApply(reply -> keepingTheStream(request, reply));
         }
         try {
             return method.invoke(server, arguments);

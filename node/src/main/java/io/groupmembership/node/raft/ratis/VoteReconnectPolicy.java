@@ -25,11 +25,13 @@ final class VoteReconnectPolicy {
      * Records that a request is about to be sent.
      *
      * @param factor see {@link ElectionTimeout}. Without it, a starved node would never finish a handshake
+     * @param starting see {@link FirstAnswerTimeout}
      * @return whether the peer has been silent for so long that its connection must be replaced
      */
-    boolean checkReconnect(RaftPeerId peer, int factor, long nowNanos) {
+    boolean checkReconnect(RaftPeerId peer, int factor, boolean starting, long nowNanos) {
         long since = sinceNanos.computeIfAbsent(peer, _ -> nowNanos);
-        return nowNanos - since >= factor * timeoutNanos && sinceNanos.replace(peer, since, nowNanos);
+        return nowNanos - since >= FirstAnswerTimeout.nanos(factor * timeoutNanos, starting)
+                && sinceNanos.replace(peer, since, nowNanos);
     }
 
     /** Returns the peers that have not answered the last request. */

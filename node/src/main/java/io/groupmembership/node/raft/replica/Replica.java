@@ -72,4 +72,9 @@ public interface Replica {
 
     /** Returns the Raft group as this node sees it now. */
     RaftStatus status();
+
+    /** The same as {@link RaftStatus#ready}, for callers that ask often. */
+    default boolean isReady() {
+        return status().ready();
+    }
 }

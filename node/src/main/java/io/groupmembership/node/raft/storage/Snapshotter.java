@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot whenever the log has grown enough. Only the thread that applies entries may call it.
+ * Takes a snapshot whenever the log has grown enough, or the last one is old. Only the thread that applies entries may call it.
  *
  * <p>That thread copies the state into a file, and goes on. Another one flushes the file and computes its digest, which
  * takes most of the time: a leader that applies nothing for seconds renews no node's lease.
@@ -24,21 +25,25 @@ public final class Snapshotter {
     /** How many entries to wait before a retry. A failure may last, and each attempt writes the whole state. */
     private static final int ENTRIES_AFTER_FAILURE = 100;
 
+    /** How far the log may grow after a snapshot. A restarted node replays all of that, while its code is still slow. */
+    public record Thresholds(long entries, long bytes, long nanos) {}
+
     private final StateHolder holder;
     private final SnapshotStorage storage;
-    private final long maxEntries;
-    private final long maxBytes;
+    private final Thresholds thresholds;
+    private final LongSupplier clockNanos;
+    private long dueAtNanos;
     private long dueAtIndex;
     private long bytes;
 
     /** Completes with the index of the snapshot once it is durable, or empty if it has failed. */
     private @Nullable CompletableFuture<OptionalLong> finishing;
 
-    public Snapshotter(StateHolder holder, SnapshotStorage storage, long maxEntries, long maxBytes) {
+    public Snapshotter(StateHolder holder, SnapshotStorage storage, Thresholds thresholds, LongSupplier clockNanos) {
         this.holder = holder;
         this.storage = storage;
-        this.maxEntries = maxEntries;
-        this.maxBytes = maxBytes;
+        this.thresholds = thresholds;
+        this.clockNanos = clockNanos;
         resetAt(-1);
     }
 
@@ -47,7 +52,8 @@ public final class Snapshotter {
      * ignored.
      */
     public void resetAt(long index) {
-        dueAtIndex = index + maxEntries;
+        dueAtIndex = index + thresholds.entries;
+        dueAtNanos = clockNanos.getAsLong() + thresholds.nanos;
         bytes = 0;
         finishing = null;
     }
@@ -58,7 +64,10 @@ public final class Snapshotter {
 
     /** Starts a snapshot if one is due. Returns the index of one that has become durable since the last call. */
     public OptionalLong poll(TermIndex applied) {
-        if (finishing == null && (applied.getIndex() >= dueAtIndex || bytes > maxBytes)) {
+        if (finishing == null
+                && (applied.getIndex() >= dueAtIndex
+                        || bytes > thresholds.bytes
+                        || clockNanos.getAsLong() - dueAtNanos >= 0)) {
             begin(applied);
         }
         return finishing != null && finishing.isDone() ? await(applied) : OptionalLong.empty();

@@ -8,13 +8,11 @@ import io.groupmembership.node.access.Authentication;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,18 +83,6 @@ class KubernetesAuthorityTest {
                         .decide(ci, new ResourceAttributes("get", "groups", "bank", "a"))
                         .join())
                 .isInstanceOf(AccessDecision.Deny.class);
-    }
-
-    @Test
-    void aPodHasTheAddressesThatTheServerReportsOnlyIfItsUidMatches() throws Exception {
-        assertThat(authority
-                        .addressesOf(new PodIdentity("shop", "pod-1", "uid-1"))
-                        .join())
-                .contains(Set.of(InetAddress.ofLiteral("10.1.2.3"), InetAddress.ofLiteral("fd00::3")));
-        assertThat(authority
-                        .addressesOf(new PodIdentity("shop", "pod-1", "uid-1b"))
-                        .join())
-                .isEqualTo(Optional.of(Set.of()));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.groupmembership.node.access.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.node.access.PodSource.PodLookup;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,6 +41,12 @@ class KubernetesPodSourceTest {
 
     private PodLookup look() {
         return pods.lookUp("shop", "pod-1").join();
+    }
+
+    @Test
+    void aPodHasTheAddressesThatTheServerReports() {
+        assertThat(((PodLookup.Found) look()).ips())
+                .containsOnly(InetAddress.ofLiteral("10.1.2.3"), InetAddress.ofLiteral("fd00::3"));
     }
 
     @Test

@@ -14,8 +14,16 @@ class ClientReconnectPolicyTest {
     void aConnectionThatFallsSilentIsReplacedAtOnceAndEachNewOneAfterFourSeconds() {
         connection.onReply(10 * SECOND);
 
-        assertThat(LongStream.rangeClosed(12, 22).filter(now -> connection.onTimeout((now - 1) * SECOND, now * SECOND)))
+        assertThat(LongStream.rangeClosed(12, 22)
+                        .filter(now -> connection.onTimeout((now - 1) * SECOND, false, now * SECOND)))
                 .containsExactly(12L, 16L, 20L);
+    }
+
+    @Test
+    void aStartingNodeGivesEachNewConnectionTenSeconds() {
+        assertThat(LongStream.rangeClosed(1, 25)
+                        .filter(now -> connection.onTimeout((now - 1) * SECOND, true, now * SECOND)))
+                .containsExactly(10L, 20L);
     }
 
     @Test
@@ -23,7 +31,8 @@ class ClientReconnectPolicyTest {
         for (long now = 1; now < 60; now++) {
             connection.onReply(now * SECOND);
 
-            assertThat(connection.onTimeout((now - 1) * SECOND, now * SECOND)).isFalse();
+            assertThat(connection.onTimeout((now - 1) * SECOND, false, now * SECOND))
+                    .isFalse();
         }
     }
 

@@ -12,9 +12,11 @@ class VoteReconnectPolicyTest {
     private final VoteReconnectPolicy unanswered = new VoteReconnectPolicy(Duration.ofSeconds(1));
 
     private int factor = 1;
+    private boolean starting;
 
     private boolean requestAt(long millis) {
-        return unanswered.checkReconnect(NODE, factor, Duration.ofMillis(millis).toNanos());
+        return unanswered.checkReconnect(
+                NODE, factor, starting, Duration.ofMillis(millis).toNanos());
     }
 
     @Test
@@ -33,6 +35,17 @@ class VoteReconnectPolicyTest {
         assertThat(requestAt(0)).isFalse();
         assertThat(requestAt(3_900)).isFalse();
         assertThat(requestAt(4_100)).isTrue();
+    }
+
+    @Test
+    void aStartingNodeWaitsTenSecondsUntilItHasCaughtUp() {
+        starting = true;
+        assertThat(requestAt(0)).isFalse();
+        assertThat(requestAt(9_900)).isFalse();
+        assertThat(requestAt(10_100)).isTrue();
+
+        starting = false;
+        assertThat(requestAt(11_200)).isTrue();
     }
 
     @Test

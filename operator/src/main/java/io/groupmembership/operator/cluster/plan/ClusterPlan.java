@@ -1,5 +1,6 @@
 package io.groupmembership.operator.cluster.plan;
 
+import java.util.Comparator;
 import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Configure;
 import io.groupmembership.operator.cluster.plan.ClusterStep.DeleteVolume;
@@ -204,20 +205,22 @@ public final class ClusterPlan {
 
     /**
      * Tells a node with an empty volume which cluster it belongs to. The founder founds the cluster, and the others
-     * wait to be added.
+     * wait to be added. A node takes seconds to start once it is formed, so in a new cluster, the founder is formed
+     * last, and all start together.
      */
     private Optional<ClusterStep> formEmptyNode() {
-        for (NodeObservation node : observed.nodes()) {
-            if (!node.isUnformed() || node.terminating()) {
-                continue;
-            }
-            boolean founder = node.isPeer(identity().founder());
-            // others wait for a majority that can admit them: until then, the recovery epoch may still change
-            if (founder || (observed.hasMajority() && observed.leader().isPresent())) {
-                return Optional.of(new Form(node.nodeId(), node.peerId(), founder, minimumPeers()));
-            }
-        }
-        return Optional.empty();
+        Predicate<NodeObservation> isFounder = node -> node.isPeer(identity().founder());
+        List<NodeObservation> empty = observed.nodes().stream()
+                .filter(node -> node.isUnformed() && !node.terminating())
+                .sorted(Comparator.comparing(isFounder::test))
+                .toList();
+        // once a cluster has begun, the recovery epoch may change until there is a majority that can admit the node
+        boolean epochIsKnown = empty.stream().anyMatch(isFounder)
+                || (observed.hasMajority() && observed.leader().isPresent());
+        return empty.stream()
+                .filter(_ -> epochIsKnown)
+                .findFirst()
+                .map(node -> new Form(node.nodeId(), node.peerId(), isFounder.test(node), minimumPeers()));
     }
 
     /**

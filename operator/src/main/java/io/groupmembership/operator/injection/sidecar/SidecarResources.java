@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection.sidecar;
 
+import io.groupmembership.crds.SidecarTemplate;
 import static io.groupmembership.operator.injection.annotations.MemberPod.orEmpty;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>If every container of the pod limits CPU or memory, so does the sidecar, because a quota on limits rejects
  *       containers without one. If the template has no limit, the sidecar's request becomes its limit, but at least
- *       100m of CPU and 96Mi of memory.
+ *       100m of CPU and 96Mi of memory. Unless the pod is Guaranteed, it is also at least {@code cpuLimitIfRequired}.
  *   <li>With an interval below a second, it requests at least 50m of CPU, and such a limit is at least 500m: a limit
  *       of 100m stops a busy process for 90 ms at a time. A CPU limit in the template turns this off.
  *   <li>A Guaranteed pod (every container has both limits, and equal requests) stays Guaranteed: the sidecar's requests
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
  */
 public final class SidecarResources {
     public static final String MIN_CPU = "100m";
-    private static final Map<String, String> MIN_LIMITS = Map.of("cpu", MIN_CPU, "memory", "96Mi");
+    private static final String MIN_MEMORY = "96Mi";
 
     private static final long SHORT_MILLIS = 1_000;
     private static final String SHORT_CPU_REQUEST = "50m";
@@ -46,10 +47,8 @@ public final class SidecarResources {
     public static ResourceRequirements of(ResourceRequirements template, Pod pod, Heartbeat heartbeat) {
         Map<String, Quantity> requests = new TreeMap<>(orEmpty(template.getRequests()));
         Map<String, Quantity> limits = new TreeMap<>(orEmpty(template.getLimits()));
-        Map<String, String> minLimits = new TreeMap<>(MIN_LIMITS);
-        if (heartbeat.intervalMillisOrDefault() < SHORT_MILLIS && !limits.containsKey("cpu")) {
+        if (isShort(heartbeat) && !limits.containsKey("cpu")) {
             requests.put("cpu", larger(new Quantity(SHORT_CPU_REQUEST), Optional.ofNullable(requests.get("cpu"))));
-            minLimits.put("cpu", SHORT_CPU_LIMIT);
         }
         List<ResourceRequirements> containers = Stream.of(MemberPod.initContainers(pod), MemberPod.containers(pod))
                 .flatMap(List::stream)
@@ -57,12 +56,12 @@ public final class SidecarResources {
                 .toList();
         boolean guaranteed = containers.stream()
                 .allMatch(container ->
-                        MIN_LIMITS.keySet().stream().allMatch(name -> requestEqualsLimit(name, container)));
-        minLimits.forEach((resource, min) -> {
+                        requestEqualsLimit("cpu", container) && requestEqualsLimit("memory", container));
+        minLimits(template, heartbeat, guaranteed).forEach((resource, min) -> {
             if (containers.stream()
                     .allMatch(container -> orEmpty(container.getLimits()).containsKey(resource))) {
                 Quantity limit = limits.computeIfAbsent(
-                        resource, _ -> larger(new Quantity(min), Optional.ofNullable(requests.get(resource))));
+                        resource, _ -> larger(min, Optional.ofNullable(requests.get(resource))));
                 if (guaranteed) {
                     requests.put(resource, limit);
                 }
@@ -88,13 +87,10 @@ public final class SidecarResources {
         ResourceRequirements own =
                 Objects.requireNonNullElseGet(MemberPod.spec(pod).getResources(), ResourceRequirements::new);
         Map<String, Quantity> amounts = new TreeMap<>();
-        MIN_LIMITS.forEach((resource, defaultMin) -> {
-            String min = resource.equals("cpu") && heartbeat.intervalMillisOrDefault() < SHORT_MILLIS
-                    ? SHORT_CPU_LIMIT
-                    : defaultMin;
+        minLimits(template, heartbeat, requestEqualsLimit("cpu", own)).forEach((resource, min) -> {
             Optional<Quantity> request =
                     Optional.ofNullable(orEmpty(template.getRequests()).get(resource));
-            Quantity limit = orEmpty(template.getLimits()).getOrDefault(resource, larger(new Quantity(min), request));
+            Quantity limit = orEmpty(template.getLimits()).getOrDefault(resource, larger(min, request));
             Optional.ofNullable(orEmpty(own.getLimits()).get(resource))
                     .filter(amount -> amount.getNumericalAmount().signum() > 0)
                     .ifPresent(amount -> amounts.put("limits/" + resource, sum(amount, limit)));
@@ -105,6 +101,19 @@ public final class SidecarResources {
                             sum(amount, requestEqualsLimit(resource, own) ? limit : request.orElse(limit))));
         });
         return amounts;
+    }
+
+    /** @param reserved whether the CPU limit becomes the request too, so that a larger one would cost capacity */
+    private static Map<String, Quantity> minLimits(
+            ResourceRequirements template, Heartbeat heartbeat, boolean reserved) {
+        Quantity cpu = larger(
+                new Quantity(isShort(heartbeat) ? SHORT_CPU_LIMIT : MIN_CPU),
+                SidecarTemplate.cpuLimitIfRequired(template).filter(_ -> !reserved));
+        return Map.of("cpu", cpu, "memory", new Quantity(MIN_MEMORY));
+    }
+
+    private static boolean isShort(Heartbeat heartbeat) {
+        return heartbeat.intervalMillisOrDefault() < SHORT_MILLIS;
     }
 
     private static Quantity sum(Quantity one, Quantity other) {

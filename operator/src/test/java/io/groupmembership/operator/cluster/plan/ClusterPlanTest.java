@@ -181,11 +181,23 @@ class ClusterPlanTest {
         }
 
         @Test
+        void theOthersAreFormedBeforeTheFounderSoThatAllStartTogether() {
+            assertThat(ObservationBuilder.wanting(3)
+                            .replicas(3)
+                            .foundedOn("0a")
+                            .unformed("0a")
+                            .unformed("1b")
+                            .next())
+                    .isEqualTo(new Form("demo-1", ObservationBuilder.peerId("1b"), false, 3));
+        }
+
+        @Test
         void theFounderIsFormedAndServesNobodyUntilAllAreIn() {
             assertThat(ObservationBuilder.wanting(3)
                             .replicas(3)
                             .foundedOn("0a")
-                            .unformed("1b")
+                            .silent(1)
+                            .admissible("2c")
                             .unformed("0a")
                             .next())
                     .isEqualTo(new Form("demo-0", ObservationBuilder.peerId("0a"), true, 3));

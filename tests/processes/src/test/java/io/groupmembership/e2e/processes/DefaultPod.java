@@ -50,9 +50,10 @@ public final class DefaultPod {
 
     /** The same for the node of the build below this root. */
     static NodeLaunch launch(Path home) throws IOException {
-        List<String> arguments = new ArrayList<>(arguments("node/jvm.args"));
+        List<String> arguments = new ArrayList<>(operatorArguments(home));
+        arguments.addAll(arguments(BuildHome.PATH.resolve("node/jvm.args")));
         arguments.removeIf(argument -> argument.startsWith("-Xmx"));
-        arguments.addAll(arguments("deploy/images/node.args"));
+        arguments.addAll(arguments(BuildHome.PATH.resolve("deploy/images/node.args")));
         arguments.add("-XX:MaxRAM=" + memoryMegabytes() + "m");
         // the image's directory does not exist here
         arguments.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
@@ -61,8 +62,14 @@ public final class DefaultPod {
         return new NodeLaunch(built.java(), built.nodeJar(), Optional.empty(), built.aotCache(), arguments);
     }
 
-    private static List<String> arguments(String file) throws IOException {
-        return Files.readAllLines(BuildHome.PATH.resolve(file)).stream()
+    /** The JVM arguments that the operator of a build gives to a node with the default request. Earlier ones had none. */
+    static List<String> operatorArguments(Path home) throws IOException {
+        Path file = home.resolve("operator/src/main/resources/node-below-one-core.args");
+        return Files.exists(file) ? arguments(file) : List.of();
+    }
+
+    private static List<String> arguments(Path file) throws IOException {
+        return Files.readAllLines(file).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
     }

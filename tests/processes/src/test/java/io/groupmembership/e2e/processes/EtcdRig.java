@@ -18,20 +18,14 @@ import java.util.stream.Stream;
 /** Three nodes of etcd with TLS and a CPU quota, and a crowd with a session and a campaign for each member. */
 final class EtcdRig implements AutoCloseable {
     final CrowdProcess crowd;
+    private final Path ca;
+    private final List<String> clients = List.of(freeUrl(), freeUrl(), freeUrl());
     private final List<Process> nodes = new ArrayList<>();
     private final List<CpuQuota> quotas = new ArrayList<>();
 
     /** @param program what {@code tests/peers/build} has built */
     EtcdRig(Path directory, String program) throws Exception {
-        Duration life = Duration.ofDays(1);
-        CertificateAuthority authority = CertificateAuthority.create("etcd", life, Instant.now());
-        KeyedCertificate own =
-                authority.issue(CertificateRequest.node("etcd", List.of(), List.of("127.0.0.1"), life), Instant.now());
-        Path ca =
-                Files.writeString(directory.resolve("ca.crt"), authority.keyed().certificatePem());
-        Files.writeString(directory.resolve("tls.crt"), own.certificatePem());
-        Files.writeString(directory.resolve("tls.key"), own.keyPem());
-        List<String> clients = List.of(freeUrl(), freeUrl(), freeUrl());
+        ca = writeCertificates(directory);
         List<String> peers = List.of(freeUrl(), freeUrl(), freeUrl());
         String founders = IntStream.range(0, 3)
                 .mapToObj(i -> "n" + i + "=" + peers.get(i))
@@ -52,8 +46,27 @@ final class EtcdRig implements AutoCloseable {
                 List.of(program, "crowd", String.join(",", clients), ca.toString()), directory.resolve("crowd.log"));
     }
 
+    /** Writes ca.crt, and tls.crt and tls.key for a server on loopback. Returns the first. */
+    static Path writeCertificates(Path directory) throws IOException {
+        Duration life = Duration.ofDays(1);
+        CertificateAuthority authority = CertificateAuthority.create("test", life, Instant.now());
+        KeyedCertificate own =
+                authority.issue(CertificateRequest.node("test", List.of(), List.of("127.0.0.1"), life), Instant.now());
+        Files.writeString(directory.resolve("tls.crt"), own.certificatePem());
+        Files.writeString(directory.resolve("tls.key"), own.keyPem());
+        return Files.writeString(directory.resolve("ca.crt"), authority.keyed().certificatePem());
+    }
+
     private static String freeUrl() throws IOException {
         return "https://127.0.0.1:" + FreePorts.next();
+    }
+
+    Path ca() {
+        return ca;
+    }
+
+    List<String> urls() {
+        return clients;
     }
 
     List<Long> pids() {

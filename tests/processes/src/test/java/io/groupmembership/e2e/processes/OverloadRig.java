@@ -1,5 +1,9 @@
 package io.groupmembership.e2e.processes;
 
+import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,11 +44,15 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
     private final LocalCluster nodes;
     private final Map<String, Integer> healthPorts = new HashMap<>();
     private final List<CpuQuota> quotas = new ArrayList<>();
+    private final AtomicInteger sidecars = new AtomicInteger();
     private final SSLContext trust;
     private final HttpClient client;
 
-    /** @param agents the root of the build whose agents run */
-    OverloadRig(Path directory, NodeLaunch launch, Path agents, int members) throws Exception {
+    /**
+     * @param agents the root of the build whose agents run
+     * @param crowdOptions further arguments of the load tool's {@code ScriptedCrowd}
+     */
+    OverloadRig(Path directory, NodeLaunch launch, Path agents, int members, String... crowdOptions) throws Exception {
         nodes = LocalCluster.create(
                 directory.resolve("cluster"), LocalPorts.fromBase(FreePorts.clusterBase(), 3), launch);
         try {
@@ -56,17 +64,17 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
             }
             startNodes();
             nodes.awaitReady(TIMEOUT);
-            Path ca = directory.resolve("cluster/tls/ca.crt");
-            trust = ReloadingTls.of(new TlsFiles(ca, Optional.empty(), Optional.empty()))
+            trust = ReloadingTls.of(new TlsFiles(ca(), Optional.empty(), Optional.empty()))
                     .sslContext();
             client = HttpClient.newBuilder().sslContext(trust).build();
-            String urls = nodes.urls().stream().map(URI::toString).collect(Collectors.joining(","));
+            String urls = String.join(",", urls());
             Path tokens = Files.createDirectory(directory.resolve("tokens"));
             Path token = Files.writeString(tokens.resolve("bystander"), FakeApiServer.tokenOf("bystander"));
-            bystanders = new BystanderAgents(agents, directory, urls, List.of("--ca=" + ca, "--token-file=" + token));
-            crowd = CrowdProcess.start(
-                    CrowdProcess.agentsOf(agents, members, urls, ca.toString(), tokens.toString()),
-                    directory.resolve("crowd.log"));
+            bystanders = new BystanderAgents(agents, directory, urls, List.of("--ca=" + ca(), "--token-file=" + token));
+            List<String> command =
+                    new ArrayList<>(CrowdProcess.agentsOf(agents, members, urls, ca().toString(), tokens.toString()));
+            command.addAll(List.of(crowdOptions));
+            crowd = CrowdProcess.start(command, directory.resolve("crowd.log"));
         } catch (Exception e) {
             nodes.close();
             throw e;
@@ -75,13 +83,55 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
     }
 
     private void startNodes() throws IOException {
-        for (String node : nodes.nodeIds()) {
-            nodes.start(
-                    node,
-                    Stream.ofNullable(healthPorts.get(node))
-                            .map(port -> "-Dgm.health-port=" + port)
-                            .toArray(String[]::new));
+        for (int node = 0; node < nodes.nodeIds().size(); node++) {
+            start(node);
         }
+    }
+
+    void start(int node) throws IOException {
+        String nodeId = nodes.nodeIds().get(node);
+        nodes.start(
+                nodeId,
+                Stream.ofNullable(healthPorts.get(nodeId))
+                        .map(port -> "-Dgm.health-port=" + port)
+                        .toArray(String[]::new));
+    }
+
+    void awaitReady(Duration timeout) throws InterruptedException {
+        nodes.awaitReady(timeout);
+    }
+
+    Path ca() {
+        return nodes.directory().tls().certificates().bundleFile();
+    }
+
+    List<String> urls() {
+        return nodes.urls().stream().map(URI::toString).toList();
+    }
+
+    /** Starts a sidecar with the variables that the webhook gives it, as a pod that the crowd does not use. */
+    Process startSidecar(List<String> command, Path directory) throws IOException {
+        int number = 900_000 + sidecars.incrementAndGet();
+        String pod = "m" + number;
+        String heartbeats = "127.0.0.1:" + FreePorts.next();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        Map<String, String> variables = builder.environment();
+        variables.keySet().removeIf(name -> name.startsWith("GM_"));
+        variables.put("GM_NAMESPACE", "default");
+        variables.put("GM_GROUP", "crowd-" + number / 100);
+        variables.put("GM_MEMBER_ID", pod);
+        variables.put("GM_POD_UID", pod);
+        variables.put("GM_POD_IP", "127.0.0.1");
+        variables.put("GM_SERVER", urls().getFirst().replace("127.0.0.1", "localhost"));
+        variables.put("GM_ADDRESS", "127.0.0.1:9");
+        variables.put("GM_HEARTBEAT_ADDRESS", heartbeats);
+        variables.put("GM_PROBE_LISTEN", heartbeats);
+        variables.put("GM_LISTEN", "127.0.0.1:" + FreePorts.next());
+        variables.put("GM_WHEN_REPLACED", "wait");
+        variables.put("GM_CA", ca().toString());
+        Path token = Files.writeString(directory.resolve("token"), FakeApiServer.tokenOf(pod));
+        variables.put("GM_TOKEN_FILE", token.toString());
+        return builder.start();
     }
 
     List<Long> pids() {
@@ -101,6 +151,16 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
             URI live = URI.create("http://127.0.0.1:" + port + "/q/health/live");
             await().atMost(TIMEOUT).until(() -> KubeletProbes.passes(live, trust));
         }
+    }
+
+    /** Kills all nodes, and adds this many entries to their logs. */
+    void killWithOldLog(int entries) throws IOException {
+        nodes.close();
+        OldLog.extend(
+                nodes.nodeIds().stream()
+                        .map(node -> new RaftFiles(nodes.directory().nodeDirectory(node), nodes.file().clusterId()))
+                        .toList(),
+                entries);
     }
 
     KubeletProbes probe() {

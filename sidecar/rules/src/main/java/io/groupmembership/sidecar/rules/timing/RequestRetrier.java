@@ -67,7 +67,7 @@ public final class RequestRetrier<T> {
 
     /** How long to wait for the answer. It grows after two timeouts, or else slow nodes could never answer in time. */
     public Duration timeout() {
-        return FIRST_TIMEOUT.multipliedBy(1L << Math.clamp(timeouts - 1, 0, MAX_DOUBLINGS));
+        return Duration.ofMillis(FIRST_TIMEOUT.toMillis() << Math.clamp(timeouts - 1, 0, MAX_DOUBLINGS));
     }
 
     /** Ends the backoff of a request that has failed. */

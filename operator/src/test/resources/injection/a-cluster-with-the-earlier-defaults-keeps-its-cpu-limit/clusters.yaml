@@ -1,0 +1,13 @@
+apiVersion: groupmembership.io/v1alpha1
+kind: GroupMembershipCluster
+metadata:
+  name: main
+  namespace: shop
+spec:
+  sidecar:
+    resources:
+      requests: {cpu: 10m, memory: 48Mi}
+      limits: {memory: 96Mi}
+status:
+  conditions:
+    - {type: Ready, status: "True", reason: AllNodesReady, message: "", lastTransitionTime: "2026-01-01T00:00:00Z"}

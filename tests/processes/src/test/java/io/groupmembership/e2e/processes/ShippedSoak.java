@@ -1,0 +1,266 @@
+package io.groupmembership.e2e.processes;
+
+import static io.groupmembership.e2e.processes.OverloadRig.secondsSince;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.cli.local.LocalCluster;
+import io.groupmembership.cli.local.LocalPorts;
+import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Measures nodes as they are shipped: cold, with the contents of their images, TLS and Kubernetes access. This build,
+ * 0.4.0 and etcd take turns, and the medians are printed. It fails if two copies of a command overlap, or if leaders
+ * don't run again.
+ */
+@ExtendWith(StartedResources.class)
+@Needs({"root", "cc"})
+class ShippedSoak {
+    private static final int ROUNDS = Integer.getInteger("gm.rounds", 3);
+    private static final String PEERS = System.getProperty("gm.peers", "");
+    private static final int MILLICORES = 300;
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+    private static final Duration LEASE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    /** @param replayedEntries how many log entries follow the last snapshot of an old, idle cluster, on average */
+    private record Build(String name, ShippedImages images, int replayedEntries) {}
+
+    private interface GmTrial {
+        void run(Build build) throws Exception;
+    }
+
+    private interface EtcdTrial {
+        void run(EtcdRig rig) throws Exception;
+    }
+
+    private final Map<String, List<Double>> figures = new LinkedHashMap<>();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void start() throws Exception {
+        takeTurns(build -> {
+            for (int processors : List.of(2, 32)) {
+                try (LocalCluster node = LocalCluster.create(
+                        newDirectory(), LocalPorts.fromBase(FreePorts.clusterBase(), 1), launch(build, processors))) {
+                    node.useTls();
+                    node.startAll();
+                    node.awaitReady(TIMEOUT);
+                    record(
+                            build.name,
+                            "CPU seconds until ready, on " + processors + " processors",
+                            cpuMillis(List.copyOf(node.pids().values())) / 1e3);
+                }
+            }
+        });
+    }
+
+    @Test
+    void firstPodsThenRestart() throws Exception {
+        takeTurns(
+                build -> {
+                    try (OverloadRig rig = rig(build, 1_000)) {
+                        join(build.name, rig.crowd, 1_000, rig.pids());
+                        rig.killWithOldLog(build.replayedEntries);
+                        Instant killed = Instant.now();
+                        rig.restart(MILLICORES);
+                        Thread.sleep(LEASE.minus(Duration.between(killed, Instant.now())));
+                        await().atMost(TIMEOUT).until(rig.bystanders::allRun);
+                        record(build.name, "seconds until leaders run after a restart", secondsSince(killed));
+                        record(build.name, "CPU seconds of a node until then", cpuMillis(rig.pids()) / 3e3);
+                        assertRecovers(rig);
+                    }
+                },
+                rig -> join("etcd", rig.crowd, 1_000, rig.pids()));
+    }
+
+    @Test
+    void sidecar() throws Exception {
+        try (OverloadRig rig = rig(builds().getLast(), 0)) {
+            takeTurns(build -> {
+                Process sidecar = rig.startSidecar(build.images.sidecar(), newDirectory());
+                try {
+                    assertThat(sidecar.inputReader().lines().filter(line -> line.startsWith("member ")).findFirst())
+                            .isPresent();
+                    record(build.name, "CPU ms of a sidecar until it is a member", cpuMillis(List.of(sidecar.pid())));
+                } finally {
+                    sidecar.destroyForcibly();
+                }
+            });
+        }
+    }
+
+    @Test
+    void manyPods() throws Exception {
+        takeTurns(
+                build -> {
+                    try (OverloadRig rig = rig(build, 5_000)) {
+                        join(build.name, rig.crowd, 5_000, rig.pids());
+                        recordRest(build.name, rig.pids());
+                        assertRecovers(rig);
+                    }
+                },
+                rig -> join("etcd", rig.crowd, 5_000, rig.pids()));
+    }
+
+    @Test
+    void rollOutAt100m() throws Exception {
+        takeTurns(
+                build -> {
+                    try (OverloadRig rig = rig(build, 1_000)) {
+                        rig.crowd.join(1_000);
+                        rig.limit(100);
+                        Instant begun = Instant.now();
+                        rollOut(build.name, rig.crowd);
+                        record(build.name, "seconds without a leader's work", rig.bystanders.idleSeconds(begun));
+                        assertThat(rig.bystanders.pair().crowdedRuns()).isEmpty();
+                    }
+                },
+                rig -> {
+                    rig.crowd.join(1_000);
+                    rig.limit(100);
+                    rollOut("etcd", rig.crowd);
+                });
+    }
+
+    @Test
+    void lonePut() throws Exception {
+        takeTurns(
+                build -> {
+                    try (OverloadRig rig = rig(build, 0)) {
+                        rig.limit(MILLICORES);
+                        putAlone(build.name, rig.ca(), rig.urls());
+                    }
+                },
+                rig -> {
+                    rig.limit(MILLICORES);
+                    putAlone("etcd", rig.ca(), rig.urls());
+                });
+    }
+
+    @Test
+    void catchUp() throws Exception {
+        takeTurns(build -> {
+            try (OverloadRig rig = rig(build, 0)) {
+                rig.kill(2);
+                for (int i = 0; i < 160; i++) {
+                    String key = "kv/" + i;
+                    await().atMost(TIMEOUT).until(() -> rig.send(0, "PUT", key, new byte[512 * 1024]));
+                }
+                Instant begun = Instant.now();
+                rig.start(2);
+                rig.limit(MILLICORES);
+                rig.awaitReady(TIMEOUT);
+                record(build.name, "seconds until a node has fetched 80 MiB", secondsSince(begun));
+            }
+        });
+    }
+
+    private void join(String system, CrowdProcess crowd, int pods, List<Long> nodes) throws IOException {
+        Instant begun = Instant.now();
+        long before = cpuMillis(nodes);
+        assertThat(crowd.join(pods).joins()).isEqualTo(pods);
+        record(system, "seconds until " + pods + " have joined", secondsSince(begun));
+        record(system, "CPU ms of all nodes for each", (cpuMillis(nodes) - before) / (double) pods);
+    }
+
+    private void recordRest(String system, List<Long> nodes) throws InterruptedException {
+        Thread.sleep(Duration.ofSeconds(10));
+        long before = cpuMillis(nodes);
+        Thread.sleep(Duration.ofSeconds(20));
+        record(system, "millicores of a node at rest", (cpuMillis(nodes) - before) / 20.0 / nodes.size());
+    }
+
+    private void rollOut(String system, CrowdProcess crowd) throws Exception {
+        CrowdProcess.Counts before = crowd.counts();
+        int joins = crowd.replace(5, 35).joins() - before.joins();
+        Thread.sleep(LEASE);
+        record(system, "joins of 175 during the rollout", joins);
+        record(system, "leases lost", crowd.counts().lostLeases() - before.lostLeases());
+    }
+
+    private void putAlone(String system, Path ca, List<String> urls) throws Exception {
+        Thread.sleep(Duration.ofSeconds(20));
+        Process writer = new ProcessBuilder(Stream.concat(Stream.of(PEERS, "lone-puts", system, ca.toString()), urls.stream())
+                        .toList())
+                .redirectErrorStream(true)
+                .start();
+        record(system, "ms for a lone put", Double.parseDouble(writer.inputReader().readAllAsString()));
+    }
+
+    private static void assertRecovers(OverloadRig rig) throws IOException {
+        await("all leaders run").atMost(TIMEOUT).until(rig.bystanders::allRun);
+        assertThat(rig.bystanders.pair().crowdedRuns()).isEmpty();
+    }
+
+    private void takeTurns(GmTrial gm, EtcdTrial... etcd) throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            for (Build build : builds()) {
+                gm.run(build);
+            }
+            for (EtcdTrial trial : isChosen("etcd") ? List.of(etcd) : List.<EtcdTrial>of()) {
+                try (EtcdRig rig = new EtcdRig(newDirectory(), PEERS)) {
+                    trial.run(rig);
+                }
+            }
+        }
+    }
+
+    private static List<Build> builds() {
+        return Stream.of(
+                        new Build("0.4.0", new ShippedImages(BuildHome.ofRelease("940d24bf")), 50_000),
+                        new Build("current", new ShippedImages(BuildHome.PATH), 3_600))
+                .filter(build -> isChosen(build.name))
+                .toList();
+    }
+
+    private static boolean isChosen(String system) {
+        return System.getProperty("gm.systems", system).contains(system);
+    }
+
+    private OverloadRig rig(Build build, int pods) throws Exception {
+        return new OverloadRig(newDirectory(), launch(build, PROCESSORS), BuildHome.PATH, pods, "pods");
+    }
+
+    private NodeLaunch launch(Build build, int processors) throws Exception {
+        return new ApiServerProcess(newDirectory(), PEERS).accessFor(build.images.node(processors));
+    }
+
+    private Path newDirectory() throws IOException {
+        return Files.createTempDirectory(directory, "trial");
+    }
+
+    private static long cpuMillis(List<Long> pids) {
+        return CpuTime.of(pids).toMillis();
+    }
+
+    private void record(String system, String what, double figure) {
+        figures.computeIfAbsent(what + ", " + system, _ -> new ArrayList<>()).add(Math.round(figure * 10) / 10.0);
+    }
+
+    @AfterEach
+    void printMedians() {
+        figures.forEach((what, all) -> System.out.println(String.format(
+                Locale.ROOT, "%s: %s, of %s", what, all.stream().sorted().toList().get(all.size() / 2), all)));
+    }
+}
