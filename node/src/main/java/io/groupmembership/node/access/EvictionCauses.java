@@ -71,7 +71,7 @@ public final class EvictionCauses implements StateListener {
 
     private Optional<Probe> cause(PodLookup lookup, GroupKey group, MemberSpec member) {
         return switch (lookup) {
-            case PodLookup.Found(ObservedPod pod, _)
+            case PodLookup.Found(ObservedPod pod, var _)
             when PodJoinDecision.belongsTo(member, pod) && !pod.deleting() ->
                 finding(nodeId, PodJoinDecision.status(pod, group.name(), member));
             case PodLookup.Found _, PodLookup.NotFound _ -> Optional.of(new Probe(nodeId, POD, "its pod was deleted"));

@@ -118,7 +118,7 @@ class AgentlessPodHandler {
 
     private static MemberSpec verifyPod(PodLookup lookup, GroupKey group, MemberSpec requested) {
         ObservedPod pod = switch (lookup) {
-            case PodLookup.Found(ObservedPod seen, _) when PodJoinDecision.belongsTo(requested, seen) -> seen;
+            case PodLookup.Found(ObservedPod seen, var _) when PodJoinDecision.belongsTo(requested, seen) -> seen;
             case PodLookup.Found _, PodLookup.NotFound _ ->
                 throw Problems.notFound("unknown-pod", "no pod has this name and uid");
             case PodLookup.NotAllowed _ -> throw Problems.notFound("no-pods", "this node may not look at pods");

@@ -118,7 +118,7 @@ class LeaveDecider {
 
     private CompletableFuture<Finding> fetch(GroupKey group, Member member) {
         return pods.lookUp(group.namespace(), member.memberId()).thenApply(lookup -> switch (lookup) {
-            case PodLookup.Found(ObservedPod pod, _) -> new Finding.OfPod(PodLeaveDecision.of(pod, member.spec()));
+            case PodLookup.Found(ObservedPod pod, var _) -> new Finding.OfPod(PodLeaveDecision.of(pod, member.spec()));
             // a pod that was deleted by force is gone before its containers are
             case PodLookup.NotFound _ -> new Finding.OfPod(PodLeaveDecision.UNCERTAIN);
             case PodLookup.NotAllowed _ -> new Finding.Unchecked();

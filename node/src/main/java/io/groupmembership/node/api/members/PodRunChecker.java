@@ -73,7 +73,7 @@ class PodRunChecker {
             return CompletableFuture.completedFuture(joiners);
         }
         return joining.lookUp().thenCompose(lookup -> switch (lookup) {
-            case PodLookup.Found(ObservedPod pod, _)
+            case PodLookup.Found(ObservedPod pod, var _)
             when pod.uid().equals(uid.get()) -> bind(group, joiner, pod).thenApply(List::of);
             case PodLookup.Unavailable(String reason) ->
                 throw Problems.unavailable("the pod can't be checked: " + reason);
@@ -175,9 +175,9 @@ class PodRunChecker {
                 ? new RunStatus.Ended(false, "the pod was deleted")
                 : new RunStatus.Running();
         return switch (lookup) {
-            case PodLookup.Found(ObservedPod pod, _) when !PodJoinDecision.belongsTo(member, pod) -> ofGone;
-            case PodLookup.Found(ObservedPod pod, _) when pod.deleting() -> new RunStatus.Running();
-            case PodLookup.Found(ObservedPod pod, _) ->
+            case PodLookup.Found(ObservedPod pod, var _) when !PodJoinDecision.belongsTo(member, pod) -> ofGone;
+            case PodLookup.Found(ObservedPod pod, var _) when pod.deleting() -> new RunStatus.Running();
+            case PodLookup.Found(ObservedPod pod, var _) ->
                 PodRun.ofMember(member.metadata()).isPresent()
                         ? PodJoinDecision.status(pod, group.name(), member)
                         : PodRunRules.statusOfReportedEnd(

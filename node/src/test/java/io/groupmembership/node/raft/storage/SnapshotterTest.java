@@ -29,7 +29,7 @@ class SnapshotterTest {
             snapshots.init(storage);
             AtomicLong nanos = new AtomicLong();
             Snapshotter snapshotter = new Snapshotter(
-                    new StateHolder(new MembershipState(UUID.randomUUID().toString())),
+                    new StateHolder(new MembershipState(UUID.randomUUID())),
                     snapshots,
                     new Snapshotter.Thresholds(1_000, 1_000, 100),
                     nanos::get);
