@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A node in memory that asks an API server. */
-public final class KubernetesNode extends InMemoryNode {
+public class KubernetesNode extends InMemoryNode {
     /** The API server runs beside the node. */
     public static final class Server implements QuarkusTestResourceLifecycleManager {
         private @Nullable FakeApiServer server;

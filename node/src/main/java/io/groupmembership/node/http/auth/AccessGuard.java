@@ -21,6 +21,7 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -108,6 +109,10 @@ public class AccessGuard {
                                         CompletableFuture.completedFuture(logDenial(http, caller, decided.right, deny));
                                     case AccessDecision.Unknown _ -> mayContinueInOutage(http, grant);
                                 });
+                    // not a denial: the caller opens a new stream with its renewed token
+                    case Authentication.Refused _
+                    when Credentials.hasExpiredToken(http.request(), Instant.now()) ->
+                        CompletableFuture.completedFuture(false);
                     case Authentication.Refused(String reason) ->
                         CompletableFuture.completedFuture(
                                 logDenial(http, grant.caller(), grant.wanted(), new AccessDecision.Deny(reason)));

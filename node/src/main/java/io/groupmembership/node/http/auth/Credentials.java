@@ -7,6 +7,7 @@ import io.groupmembership.node.access.CertificateAuthenticator;
 import io.vertx.core.http.HttpServerRequest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,14 @@ final class Credentials {
                     new Authentication.Refused("Authorization must be one Bearer token"));
         }
         return authority.authenticate(header.substring(BEARER.length()).strip());
+    }
+
+    /** Whether the request was authenticated by a token that has expired since. */
+    static boolean hasExpiredToken(HttpServerRequest request, Instant now) {
+        String header = request.getHeader("Authorization");
+        return header != null
+                && certificate(request.sslSession()).isEmpty()
+                && TokenExpiry.hasExpired(header.substring(BEARER.length()).strip(), now);
     }
 
     /** Checks the validity again for each request, because a connection may outlive its certificate. */

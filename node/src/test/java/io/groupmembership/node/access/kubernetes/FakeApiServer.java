@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Answers TokenReview, SubjectAccessReview and GET of a pod as an API server does, over HTTPS. A token is
  * {@code x.NAME.x}; {@link #USERS} has the rights. A pod that is PUT is kept; the token of pod {@code run-a} is
  * {@code x.run-a.x}, and its uid {@code uid-run-a}. PUT a status to {@code /fault}, and all requests get that; with 0
- * they hang, and with 200 they work again.
+ * they hang, and with 200 they work again. NAME may also be the claims of a real token, with the name in {@code sub}. PUT
+ * a token to {@code /refused}, and it is no longer accepted.
  */
 public final class FakeApiServer implements AutoCloseable {
     /** PUT this as a pod, and requests for that pod fail. */
@@ -58,6 +61,7 @@ public final class FakeApiServer implements AutoCloseable {
             "root", new Rule(".*", ".*"));
 
     private final Map<String, String> kept = new ConcurrentHashMap<>();
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final HttpsServer server;
     private final Path credentials;
     final AtomicInteger reviews = new AtomicInteger();
@@ -93,6 +97,9 @@ public final class FakeApiServer implements AutoCloseable {
             int failing = fault;
             if (path.equals("/fault")) {
                 fault = Integer.parseInt(new String(body, StandardCharsets.UTF_8));
+                send(exchange, 200, "{}");
+            } else if (path.equals("/refused")) {
+                refused.add(new String(body, StandardCharsets.UTF_8));
                 send(exchange, 200, "{}");
             } else if (failing == 0) {
                 while (fault == 0) {
@@ -132,9 +139,19 @@ public final class FakeApiServer implements AutoCloseable {
                 && wanted.path("namespace").asText().matches(rule.namespaces);
     }
 
-    private String review(JsonNode spec) {
+    private String nameIn(String token) throws IOException {
+        if (refused.contains(token)) {
+            return "expired";
+        }
+        String name = token.split("\\.", -1)[1];
+        return name.startsWith("eyJ")
+                ? JSON.readTree(Base64.getUrlDecoder().decode(name)).path("sub").asText()
+                : name;
+    }
+
+    private String review(JsonNode spec) throws IOException {
         reviews.incrementAndGet();
-        String name = spec.path("token").asText().split("\\.", -1)[1];
+        String name = nameIn(spec.path("token").asText());
         String audience = spec.path("audiences").path(0).asText();
         if (name.equals("slow")) {
             pause();
