@@ -8,6 +8,7 @@ import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.MemberHash;
 import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.ApplicationHeartbeats;
 import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.check.Probe;
@@ -24,6 +25,7 @@ import io.groupmembership.sidecar.localapi.ForwardedProbes;
 import io.groupmembership.sidecar.localapi.LocalApi;
 import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AddressSelector;
+import io.groupmembership.sidecar.member.CertificateWarning;
 import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.member.HeartbeatTarget;
 import io.groupmembership.sidecar.member.LeaseReleaseCall;
@@ -217,6 +219,13 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
 
     Optional<ForwardedProbes> startForwardedProbes() throws IOException {
         return startServer("GM_FORWARD_PORT", options.pod().forwardAt(), at -> new ForwardedProbes(at, state, errors));
+    }
+
+    Optional<WorkerThread> startCertificateWarning() {
+        Optional<TlsFiles> files = options.nodes().tls();
+        return files.isPresent() && files.get().certificate().isPresent()
+                ? Optional.of(new CertificateWarning(files.get(), errors).start(state))
+                : Optional.empty();
     }
 
     /** Follows the trial until it is passed. */

@@ -111,6 +111,7 @@ public final class Main {
         Optional<WorkerThread> checker = Optional.empty();
         Optional<ForwardedProbes> forwarded = Optional.empty();
         Optional<WorkerThread> trial = factory.startTrialPoller();
+        Optional<WorkerThread> certificateWarning = factory.startCertificateWarning();
         try {
             checker = factory.startHealthCheck();
             localApi = factory.startLocalApi();
@@ -130,6 +131,7 @@ public final class Main {
             probeApi.ifPresent(ProbeApi::close);
             forwarded.ifPresent(ForwardedProbes::close);
             trial.ifPresent(WorkerThread::close);
+            certificateWarning.ifPresent(WorkerThread::close);
         }
     }
 

@@ -3,6 +3,8 @@ package io.groupmembership.sidecar;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.RequestProof;
@@ -22,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** A node that says what its script says: the peer of an agent under test, on a port of its own. */
@@ -61,7 +64,22 @@ public final class FakeNode implements AutoCloseable {
     private volatile boolean closed;
 
     public FakeNode() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        this(HttpServer.create());
+    }
+
+    public FakeNode(SSLContext tls) throws IOException {
+        this(https(tls));
+    }
+
+    private static HttpsServer https(SSLContext tls) throws IOException {
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        return server;
+    }
+
+    private FakeNode(HttpServer server) throws IOException {
+        this.server = server;
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/", this::serve);
         server.start();
@@ -72,7 +90,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     public String url() {
-        return "http://" + address();
+        return (server instanceof HttpsServer ? "https://" : "http://") + address();
     }
 
     /** The next join gets this answer; without a script a join hangs until the node closes. */
