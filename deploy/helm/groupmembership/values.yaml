@@ -4,6 +4,9 @@ image:
   # The registry, as HOST or HOST/PATH, that is put in front of groupmembership/{operator,node,sidecar}. If it is empty,
   # the images have the names that they have in the release's tar files.
   registry: ""
+  # Whether the images in that registry are named groupmembership-{operator,node,sidecar} instead. gm push uses these
+  # names if the registry allows only two path segments.
+  flatNames: false
   # The tag of all three images. It defaults to the chart's appVersion.
   tag: ""
   # Complete image references, which override registry and tag. Use them to rename an image, or to pin it by digest, as

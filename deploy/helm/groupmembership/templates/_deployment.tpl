@@ -3,17 +3,18 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 */ -}}
 {{- define "groupmembership.deployment" -}}
 {{- $image := .root.Values.image -}}
-{{- $prefix := empty $image.registry | ternary "" (printf "%s/" $image.registry) -}}
+{{- $separator := empty $image.flatNames | ternary "/" "-" -}}
+{{- $prefix := empty $image.registry | ternary "groupmembership/" (printf "%s/groupmembership%s" $image.registry $separator) -}}
 {{- $tag := $image.tag | default .root.Chart.AppVersion -}}
 {{- $spec := .deployment.spec.template.spec -}}
 {{- $container := first $spec.containers -}}
 {{- $_ := set .deployment.spec "replicas" .values.replicas -}}
-{{- $_ := set $container "image" ($image.operator | default (printf "%sgroupmembership/operator:%s" $prefix $tag)) -}}
+{{- $_ := set $container "image" ($image.operator | default (printf "%soperator:%s" $prefix $tag)) -}}
 {{- $_ := set $container "imagePullPolicy" ($image.pullPolicy | default (or $image.operator $image.registry | empty | ternary "Never" "IfNotPresent")) -}}
 {{- $_ := set $container "resources" .values.resources -}}
 {{- range $part := list "node" "sidecar" -}}
 {{- if or (get $image $part) $image.registry $image.tag -}}
-{{- $reference := get $image $part | default (printf "%sgroupmembership/%s:%s" $prefix $part $tag) -}}
+{{- $reference := get $image $part | default (printf "%s%s:%s" $prefix $part $tag) -}}
 {{- $variable := dict "name" (printf "GM_%s_IMAGE" (upper $part)) "value" $reference -}}
 {{- $_ := set $container "env" (append $container.env $variable) -}}
 {{- end -}}
