@@ -1,7 +1,6 @@
 package io.groupmembership.bench;
 
 import io.groupmembership.protocol.PodRun;
-import java.util.Map;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.tls.TlsException;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
@@ -55,7 +55,8 @@ public final class ScriptedCrowd {
     private final boolean arePods;
     private int started;
 
-    private ScriptedCrowd(Function<String, NodeList> nodes, HeartbeatResponder heartbeats, boolean arePods) throws IOException {
+    private ScriptedCrowd(Function<String, NodeList> nodes, HeartbeatResponder heartbeats, boolean arePods)
+            throws IOException {
         this.arePods = arePods;
         context = new BenchAgent.SharedContext(nodes, heartbeats);
         heartbeatAddress = heartbeats.address();
@@ -67,7 +68,8 @@ public final class ScriptedCrowd {
         Path tokens = Path.of(arguments[2]);
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(URI.create(arguments[0].split(",", 2)[0]))) {
-            ScriptedCrowd crowd = new ScriptedCrowd(id -> nodes(urls, trust, tokens.resolve(id)), heartbeats, arguments.length > 3);
+            ScriptedCrowd crowd =
+                    new ScriptedCrowd(id -> nodes(urls, trust, tokens.resolve(id)), heartbeats, arguments.length > 3);
             for (String line = IO.readln(); line != null; line = IO.readln()) {
                 String[] words = line.split(" ", -1);
                 IO.println(

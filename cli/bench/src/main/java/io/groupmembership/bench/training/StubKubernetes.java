@@ -1,16 +1,11 @@
 package io.groupmembership.bench.training;
 
-import io.groupmembership.certificates.KeyedCertificate;
-import io.groupmembership.certificates.CertificateRequest;
-import io.groupmembership.certificates.CertificateAuthority;
-import java.util.List;
-import java.time.Instant;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.groupmembership.certificates.CertificateAuthority;
+import io.groupmembership.certificates.CertificateRequest;
+import io.groupmembership.certificates.KeyedCertificate;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -18,6 +13,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 
 /**
  * A Kubernetes that grants every lease and stores nothing: enough for an operator to start and to lead. It has one

@@ -34,7 +34,9 @@ final class TrainClusterCommand implements Callable<Integer> {
     @Option(names = "--operator", arity = "4", paramLabel = PROGRAM, hideParamSyntax = true)
     private List<Path> operatorFiles = new ArrayList<>();
 
-    @Option(names = "--pods", description = "Run as in pods: with TLS and Kubernetes access, and an agent without a command.")
+    @Option(
+            names = "--pods",
+            description = "Run as in pods: with TLS and Kubernetes access, and an agent without a command.")
     private boolean pods;
 
     TrainClusterCommand(Invocation invocation) {

@@ -1,6 +1,5 @@
 package io.groupmembership.bench.training;
 
-import java.util.Objects;
 import static io.groupmembership.bench.training.AotProgram.STEP_TIMEOUT;
 
 import io.groupmembership.cli.CliFailure;
@@ -13,23 +12,18 @@ import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.tls.TlsException;
-import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,8 +133,7 @@ final class TrainingRun implements AutoCloseable {
                 "-Dgm.kubernetes-credentials=" + work);
     }
 
-    private void runOperator(AotProgram program, TrainingRequests requests)
-            throws IOException, InterruptedException {
+    private void runOperator(AotProgram program, TrainingRequests requests) throws IOException, InterruptedException {
         Map<String, String> settings = new HashMap<>();
         settings.put("GM_ROLE", "controller");
         settings.put("OPERATOR_NAMESPACE", "groupmembership-system");

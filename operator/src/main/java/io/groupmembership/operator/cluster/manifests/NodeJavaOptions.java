@@ -37,7 +37,8 @@ final class NodeJavaOptions {
             all.add(new EnvVar(VARIABLE, null, null));
         }
         all.replaceAll(variable -> variable.getName().equals(VARIABLE) && variable.getValueFrom() == null
-                ? new EnvVar(VARIABLE, variable.getValue() == null ? OPTIONS : OPTIONS + " " + variable.getValue(), null)
+                ? new EnvVar(
+                        VARIABLE, variable.getValue() == null ? OPTIONS : OPTIONS + " " + variable.getValue(), null)
                 : variable);
         return all;
     }

@@ -1,6 +1,5 @@
 package io.groupmembership.operator.cluster.plan;
 
-import java.util.Comparator;
 import io.groupmembership.operator.cluster.plan.ClusterObservation.VolumeState;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Configure;
 import io.groupmembership.operator.cluster.plan.ClusterStep.DeleteVolume;
@@ -21,6 +20,7 @@ import io.groupmembership.operator.cluster.plan.ClusterStep.RestartPod;
 import io.groupmembership.operator.cluster.plan.ClusterStep.Wait;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

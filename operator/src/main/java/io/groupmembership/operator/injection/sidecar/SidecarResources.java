@@ -1,6 +1,5 @@
 package io.groupmembership.operator.injection.sidecar;
 
-import io.groupmembership.crds.SidecarTemplate;
 import static io.groupmembership.operator.injection.annotations.MemberPod.orEmpty;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -9,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.groupmembership.crds.Heartbeat;
+import io.groupmembership.crds.SidecarTemplate;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import java.math.BigDecimal;
 import java.util.List;
@@ -55,13 +55,12 @@ public final class SidecarResources {
                 .map(container -> Optional.ofNullable(container.getResources()).orElseGet(ResourceRequirements::new))
                 .toList();
         boolean guaranteed = containers.stream()
-                .allMatch(container ->
-                        requestEqualsLimit("cpu", container) && requestEqualsLimit("memory", container));
+                .allMatch(container -> requestEqualsLimit("cpu", container) && requestEqualsLimit("memory", container));
         minLimits(template, heartbeat, guaranteed).forEach((resource, min) -> {
             if (containers.stream()
                     .allMatch(container -> orEmpty(container.getLimits()).containsKey(resource))) {
-                Quantity limit = limits.computeIfAbsent(
-                        resource, _ -> larger(min, Optional.ofNullable(requests.get(resource))));
+                Quantity limit =
+                        limits.computeIfAbsent(resource, _ -> larger(min, Optional.ofNullable(requests.get(resource))));
                 if (guaranteed) {
                     requests.put(resource, limit);
                 }

@@ -1,8 +1,8 @@
 package io.groupmembership.e2e.processes;
 
-import io.groupmembership.testing.FreePorts;
-import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -1,9 +1,9 @@
 package io.groupmembership.e2e.processes;
 
-import java.nio.charset.StandardCharsets;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,8 @@ final class OldLog {
         byte[] rest = new byte[segment.lastEntry.remaining()];
         segment.lastEntry.get(rest);
         // Ratis warns of entries that have the same client and call
-        int client = new String(rest, StandardCharsets.ISO_8859_1).lastIndexOf(CLIENT_ID_FIELD) + CLIENT_ID_FIELD.length();
+        int client =
+                new String(rest, StandardCharsets.ISO_8859_1).lastIndexOf(CLIENT_ID_FIELD) + CLIENT_ID_FIELD.length();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(segment.bytes);
         for (int i = 0; i < entries; i++) {

@@ -1,9 +1,5 @@
 package io.groupmembership.e2e.processes;
 
-import java.util.stream.IntStream;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -158,7 +155,9 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
         nodes.close();
         OldLog.extend(
                 nodes.nodeIds().stream()
-                        .map(node -> new RaftFiles(nodes.directory().nodeDirectory(node), nodes.file().clusterId()))
+                        .map(node -> new RaftFiles(
+                                nodes.directory().nodeDirectory(node),
+                                nodes.file().clusterId()))
                         .toList(),
                 entries);
     }

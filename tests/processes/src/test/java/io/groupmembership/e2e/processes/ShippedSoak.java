@@ -100,7 +100,10 @@ class ShippedSoak {
             takeTurns(build -> {
                 Process sidecar = rig.startSidecar(build.images.sidecar(), newDirectory());
                 try {
-                    assertThat(sidecar.inputReader().lines().filter(line -> line.startsWith("member ")).findFirst())
+                    assertThat(sidecar.inputReader()
+                                    .lines()
+                                    .filter(line -> line.startsWith("member "))
+                                    .findFirst())
                             .isPresent();
                     record(build.name, "CPU ms of a sidecar until it is a member", cpuMillis(List.of(sidecar.pid())));
                 } finally {
@@ -201,11 +204,15 @@ class ShippedSoak {
 
     private void putAlone(String system, Path ca, List<String> urls) throws Exception {
         Thread.sleep(Duration.ofSeconds(20));
-        Process writer = new ProcessBuilder(Stream.concat(Stream.of(PEERS, "lone-puts", system, ca.toString()), urls.stream())
-                        .toList())
+        Process writer = new ProcessBuilder(
+                        Stream.concat(Stream.of(PEERS, "lone-puts", system, ca.toString()), urls.stream())
+                                .toList())
                 .redirectErrorStream(true)
                 .start();
-        record(system, "ms for a lone put", Double.parseDouble(writer.inputReader().readAllAsString()));
+        record(
+                system,
+                "ms for a lone put",
+                Double.parseDouble(writer.inputReader().readAllAsString()));
     }
 
     private static void assertRecovers(OverloadRig rig) throws IOException {
@@ -261,6 +268,10 @@ class ShippedSoak {
     @AfterEach
     void printMedians() {
         figures.forEach((what, all) -> System.out.println(String.format(
-                Locale.ROOT, "%s: %s, of %s", what, all.stream().sorted().toList().get(all.size() / 2), all)));
+                Locale.ROOT,
+                "%s: %s, of %s",
+                what,
+                all.stream().sorted().toList().get(all.size() / 2),
+                all)));
     }
 }
