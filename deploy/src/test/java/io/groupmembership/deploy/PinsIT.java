@@ -65,6 +65,15 @@ class PinsIT {
     }
 
     @Test
+    void aFailedDownloadDoesNotMoveLaterBuildsOffThePins() throws IOException {
+        run("rm mirror/debian/pool/main/jdk_2_amd64.deb").succeeded();
+
+        assertThat(fetch("jdk").failed()).contains("Try again");
+
+        assertThat(run("source deploy/images/common; current_pins").succeeded()).endsWith("/images/pins\n");
+    }
+
+    @Test
     void aMirrorThatIsSignedWithAnotherKeyIsNotTrusted() throws IOException {
         run(MIRROR + "key another.gpg").succeeded();
         publish(3);
