@@ -96,7 +96,14 @@ class PinsIT {
         publish(3);
         fetch("jdk").succeeded();
 
-        assertThat(run("./gm package").failed()).contains("no source has pool/main/libc6_2", "only the pinned files");
+        // the real Maven may be in the user's cache, which this test replaces
+        String output = run("""
+                printf '#!/bin/sh\\necho Apache Maven 3.9.9\\n' >mvn
+                chmod +x mvn
+                GM_MAVEN=$PWD/mvn ./gm package
+                """).failed();
+
+        assertThat(output).contains("no source has pool/main/libc6_2", "only the pinned files");
     }
 
     private String publish(int version) throws IOException {
