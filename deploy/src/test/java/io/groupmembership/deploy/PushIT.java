@@ -231,6 +231,7 @@ class PushIT {
     void theLastBuildIsReusedUntilASourceAnOptionOrAnImageChanges() throws IOException {
         String build = FUNCTIONS + "build_once echo building";
         assertThat(checkout.run(build).succeeded()).startsWith("building");
+        Files.writeString(checkout.root().resolve("push.log"), "");
         assertThat(checkout.run(build).succeeded()).startsWith("reusing");
 
         Files.writeString(checkout.root().resolve("Source.java"), "");
@@ -238,6 +239,14 @@ class PushIT {
         changeSidecarImage();
         assertThat(checkout.run(build).succeeded()).startsWith("building");
         assertThat(checkout.run(build + " -Dimage.cache=false").succeeded()).startsWith("building");
+    }
+
+    @Test
+    void aBuildDuringWhichASourceChangedIsNotReusedAfterTheChangeIsUndone() throws IOException {
+        String build = FUNCTIONS + "build_once touch Edited.java; rm -f Edited.java";
+        checkout.run(build).succeeded();
+
+        assertThat(checkout.run(build).succeeded()).doesNotContain("reusing");
     }
 
     /** Docker Hub responds as if the login were wrong. */
