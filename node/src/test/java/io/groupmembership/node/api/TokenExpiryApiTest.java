@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.node.watch.FrequentReauthorizer;
+import io.groupmembership.protocol.api.JoinResponse;
+import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.net.URI;
@@ -17,6 +20,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -62,6 +66,54 @@ class TokenExpiryApiTest {
         }
     }
 
+    @Test
+    void theExpiryOfATokenThatWasNeverVerifiedDoesNotHideItsDenial() throws Exception {
+        JoinResponse joined = given().header("Authorization", "Bearer x.ci.x")
+                .contentType("application/json")
+                .body("""
+                        {"memberId":"a","address":"10.1.2.3:80","heartbeat":"udp","heartbeatAddress":"10.1.2.3:7118",
+                         "instance":"one"}""")
+                .post("/v1/namespaces/shop/groups/forged/members")
+                .then()
+                .statusCode(201)
+                .extract()
+                .as(JoinResponse.class);
+        JoinResponse.Heartbeat heartbeat = joined.heartbeat();
+        HeartbeatKey key =
+                HeartbeatKey.of(Objects.requireNonNull(heartbeat.keyId()), Objects.requireNonNull(heartbeat.key()));
+        String target = "/v1/namespaces/shop/groups/forged?watch=true";
+        RequestProof proof = RequestProof.of(key, "a", joined.incarnation(), "GET", target, new byte[0]);
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
+                .header("Authorization", "Bearer " + token("expired", Instant.EPOCH))
+                .header(RequestProof.HEADER, proof.text())
+                .build();
+        HttpClient client = HttpClient.newHttpClient();
+        try {
+            tellApiServer("/fault", "500");
+            List<JsonNode> lines = AccessLimitsApiTest.audited(() -> {
+                CompletableFuture<?> stream = client.sendAsync(request, response -> {
+                    assertThat(response.statusCode()).isEqualTo(200);
+                    tellApiServer("/fault", "200");
+                    return HttpResponse.BodySubscribers.discarding();
+                });
+                assertThat(stream).succeedsWithin(Duration.ofSeconds(60));
+            });
+
+            assertThat(lines).extracting(line -> line.path("decision").asText()).contains("deny");
+        } finally {
+            tellApiServer("/fault", "200");
+            client.shutdownNow();
+        }
+    }
+
+    private void tellApiServer(String path, String body) {
+        given().relaxedHTTPSValidation()
+                .body(body)
+                .put(kubernetes + path)
+                .then()
+                .statusCode(200);
+    }
+
     /** Opens a stream, and then has the API server refuse its token. Completes when the stream has ended. */
     private CompletableFuture<?> watchUntilRefused(HttpClient client, String token) {
         HttpRequest request = HttpRequest.newBuilder(
@@ -70,11 +122,7 @@ class TokenExpiryApiTest {
                 .build();
         return client.sendAsync(request, response -> {
             assertThat(response.statusCode()).isEqualTo(200);
-            given().relaxedHTTPSValidation()
-                    .body(token)
-                    .put(kubernetes + "/refused")
-                    .then()
-                    .statusCode(200);
+            tellApiServer("/refused", token);
             return HttpResponse.BodySubscribers.discarding();
         });
     }

@@ -111,14 +111,18 @@ public class AccessGuard {
                                 });
                     // not a denial: the caller opens a new stream with its renewed token
                     case Authentication.Refused _
-                    when Credentials.hasExpiredToken(http.request(), Instant.now()) ->
-                        CompletableFuture.completedFuture(false);
+                    when hasVerifiedTokenExpired(http, grant) -> CompletableFuture.completedFuture(false);
                     case Authentication.Refused(String reason) ->
                         CompletableFuture.completedFuture(
                                 logDenial(http, grant.caller(), grant.wanted(), new AccessDecision.Deny(reason)));
                     case Authentication.Unknown _ -> mayContinueInOutage(http, grant);
                 });
         return Future.fromCompletionStage(allowed, http.vertx().getOrCreateContext());
+    }
+
+    /** If a heartbeat key admitted the request, nobody has verified its token, so the expiry may be forged. */
+    private static boolean hasVerifiedTokenExpired(RoutingContext http, AccessGrant grant) {
+        return !grant.isByHeartbeatKey() && Credentials.hasExpiredToken(http.request(), Instant.now());
     }
 
     private CompletableFuture<Boolean> mayContinueInOutage(RoutingContext http, AccessGrant grant) {
