@@ -48,7 +48,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: gm
-              # if your images are in a registry, put it in front of the name, remove imagePullPolicy,
+              # if your images are in a registry, use the name that gm push printed, remove imagePullPolicy,
               # and give the pod your imagePullSecrets
               image: groupmembership/cli:0.5.0
               imagePullPolicy: Never
