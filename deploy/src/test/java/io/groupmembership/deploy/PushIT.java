@@ -181,6 +181,11 @@ class PushIT {
     }
 
     @Test
+    void anInvalidPathIsNotRetried() throws IOException {
+        assertThat(probe(path + "/a..b").failed()).contains("not a valid name").doesNotContain("retrying");
+    }
+
+    @Test
     void aFailedLayerAndALostResponseDoNotFailThePush() throws IOException {
         makeTagsImmutable();
         proxy.refuse(once(Request::isBlobUpload), 503, "UNAVAILABLE", "try later");
