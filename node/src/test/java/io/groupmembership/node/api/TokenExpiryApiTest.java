@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +73,7 @@ class TokenExpiryApiTest {
                 .contentType("application/json")
                 .body("""
                         {"memberId":"a","address":"10.1.2.3:80","heartbeat":"udp","heartbeatAddress":"10.1.2.3:7118",
-                         "instance":"one"}""")
+                         "instance":"%s"}""".formatted(UUID.randomUUID()))
                 .post("/v1/namespaces/shop/groups/forged/members")
                 .then()
                 .statusCode(201)
