@@ -105,6 +105,18 @@ class PushIT {
     }
 
     @Test
+    void everyLayerOfBothArchitecturesIsUploaded() throws IOException {
+        push("nested").succeeded();
+
+        checkout.run("""
+                source deploy/images/common
+                source deploy/images/oras
+                oras 60s cp "${logins[@]/#--/--from-}" --to-oci-layout %s/groupmembership/node:%s "$work/pulled" || die "$error"
+                grep -ohE '[0-9a-f]{64}' deploy/target/images*/node.json | (cd "$work/pulled/blobs/sha256" && xargs ls)
+                """.formatted(path, version)).succeeded();
+    }
+
+    @Test
     void aRegistryWithTwoPathSegmentsGetsFlatNames() throws IOException {
         allowTwoSegments();
 
