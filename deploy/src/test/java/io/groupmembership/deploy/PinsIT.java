@@ -65,6 +65,15 @@ class PinsIT {
     }
 
     @Test
+    void aFailedDownloadDoesNotMoveLaterBuildsOffThePins() throws IOException {
+        run("rm mirror/debian/pool/main/jdk_2_amd64.deb").succeeded();
+
+        assertThat(fetch("jdk").failed()).contains("Try again");
+
+        assertThat(run("source deploy/images/common; current_pins").succeeded()).endsWith("/images/pins\n");
+    }
+
+    @Test
     void aMirrorThatIsSignedWithAnotherKeyIsNotTrusted() throws IOException {
         run(MIRROR + "key another.gpg").succeeded();
         publish(3);
@@ -87,7 +96,14 @@ class PinsIT {
         publish(3);
         fetch("jdk").succeeded();
 
-        assertThat(run("./gm package").failed()).contains("no source has pool/main/libc6_2", "only the pinned files");
+        // the real Maven may be in the user's cache, which this test replaces
+        String output = run("""
+                printf '#!/bin/sh\\necho Apache Maven 3.9.9\\n' >mvn
+                chmod +x mvn
+                GM_MAVEN=$PWD/mvn ./gm package
+                """).failed();
+
+        assertThat(output).contains("no source has pool/main/libc6_2", "only the pinned files");
     }
 
     private String publish(int version) throws IOException {

@@ -105,6 +105,18 @@ class PushIT {
     }
 
     @Test
+    void everyLayerOfBothArchitecturesIsUploaded() throws IOException {
+        push("nested").succeeded();
+
+        checkout.run("""
+                source deploy/images/common
+                source deploy/images/oras
+                oras 60s cp "${logins[@]/#--/--from-}" --to-oci-layout %s/groupmembership/node:%s "$work/pulled" || die "$error"
+                grep -ohE '[0-9a-f]{64}' deploy/target/images*/node.json | (cd "$work/pulled/blobs/sha256" && xargs ls)
+                """.formatted(path, version)).succeeded();
+    }
+
+    @Test
     void aRegistryWithTwoPathSegmentsGetsFlatNames() throws IOException {
         allowTwoSegments();
 
@@ -181,6 +193,11 @@ class PushIT {
     }
 
     @Test
+    void anInvalidPathIsNotRetried() throws IOException {
+        assertThat(probe(path + "/a..b").failed()).contains("not a valid name").doesNotContain("retrying");
+    }
+
+    @Test
     void aFailedLayerAndALostResponseDoNotFailThePush() throws IOException {
         makeTagsImmutable();
         proxy.refuse(once(Request::isBlobUpload), 503, "UNAVAILABLE", "try later");
@@ -231,6 +248,7 @@ class PushIT {
     void theLastBuildIsReusedUntilASourceAnOptionOrAnImageChanges() throws IOException {
         String build = FUNCTIONS + "build_once echo building";
         assertThat(checkout.run(build).succeeded()).startsWith("building");
+        Files.writeString(checkout.root().resolve("push.log"), "");
         assertThat(checkout.run(build).succeeded()).startsWith("reusing");
 
         Files.writeString(checkout.root().resolve("Source.java"), "");
@@ -238,6 +256,14 @@ class PushIT {
         changeSidecarImage();
         assertThat(checkout.run(build).succeeded()).startsWith("building");
         assertThat(checkout.run(build + " -Dimage.cache=false").succeeded()).startsWith("building");
+    }
+
+    @Test
+    void aBuildDuringWhichASourceChangedIsNotReusedAfterTheChangeIsUndone() throws IOException {
+        String build = FUNCTIONS + "build_once touch Edited.java; rm -f Edited.java";
+        checkout.run(build).succeeded();
+
+        assertThat(checkout.run(build).succeeded()).doesNotContain("reusing");
     }
 
     /** Docker Hub responds as if the login were wrong. */
