@@ -76,7 +76,7 @@ public interface NodeSettings {
     @WithDefault("100000")
     long snapshotEntries();
 
-    /** The shortest time without a message from the leader before an election; the longest is twice that, or up to eight times while the node lacks CPU. A node without a majority ends its streams after six times this, and 3 s at least. */
+    /** The shortest time without a message from the leader before an election; the longest is twice that, or up to eight times while the node starts or lacks CPU. A node without a majority ends its streams after six times this, and 3 s at least. */
     @WithDefault("500ms")
     Duration electionTimeout();
 

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -61,18 +60,19 @@ public final class LogPositionClient implements AutoCloseable {
     private final Semaphore requestSent = new Semaphore(0);
     private volatile boolean sweeperIdle;
 
-    /** @param starting see {@link FirstAnswerTimeout} */
-    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, BooleanSupplier starting) {
-        this(groupId, tls, () -> FirstAnswerTimeout.nanos(SILENCE_TIMEOUT_MILLIS * 1_000_000, starting.getAsBoolean()));
+    /** @param startingNanos see {@link FirstAnswerTimeout} */
+    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, LongSupplier startingNanos) {
+        this(groupId, tls, Duration.ofMillis(SILENCE_TIMEOUT_MILLIS), startingNanos);
     }
 
     /** @param silenceTimeout how long a connection may stay without an answer */
     LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceTimeout) {
-        this(groupId, tls, silenceTimeout::toNanos);
+        this(groupId, tls, silenceTimeout, () -> 0);
     }
 
-    private LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, LongSupplier silenceTimeoutNanos) {
-        this.silenceTimeoutNanos = silenceTimeoutNanos;
+    private LogPositionClient(
+            RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceTimeout, LongSupplier startingNanos) {
+        this.silenceTimeoutNanos = () -> FirstAnswerTimeout.nanos(silenceTimeout.toNanos(), startingNanos.getAsLong());
         this.groupId = groupId.toByteString().toByteArray();
         this.tls = GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(RaftTls.parameters(tls)));
         sweeper.start();

@@ -88,7 +88,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         /** Ratis no longer uses the state machine. */
         void onClosed();
 
-        boolean isStarting();
+        long startingNanos();
 
         boolean isFitToLead();
 
@@ -152,8 +152,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     @Override
-    public boolean isStarting() {
-        return callbacks.isStarting();
+    public long startingNanos() {
+        return callbacks.startingNanos();
     }
 
     @Override

@@ -133,6 +133,7 @@ public final class RaftNode implements Replica {
     private volatile @Nullable ServerParts running;
     private volatile boolean stopping;
     private volatile boolean caughtUp;
+    private volatile long startedNanos;
     private volatile List<String> settlingNodes = List.of();
 
     /**
@@ -242,6 +243,7 @@ public final class RaftNode implements Replica {
                         formatHold::reported,
                         new StateMachineCallbacks()))
                 .build();
+        startedNanos = System.nanoTime();
         server.start();
         // a loaded snapshot may already be in this epoch
         epochReached = holder.read(MembershipState::recoveryEpoch) >= identity.recoveryEpoch();
@@ -252,7 +254,7 @@ public final class RaftNode implements Replica {
                 .setRaftGroup(RaftGroup.valueOf(groupId, RaftPeers.peer(identity.self())))
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();
-        ClientReconnector reconnector = new ClientReconnector(client, this::isStarting);
+        ClientReconnector reconnector = new ClientReconnector(client, this::startingNanos);
         BatchSender sender = new BatchSender(division, client, reconnector, scheduler);
         GroupCommit commit = new GroupCommit(
                 new SecureRandom().nextLong(),
@@ -265,7 +267,7 @@ public final class RaftNode implements Replica {
                 holder::whenApplied,
                 System::nanoTime);
         commit.start();
-        LogPositionClient positions = new LogPositionClient(groupId, tls, this::isStarting);
+        LogPositionClient positions = new LogPositionClient(groupId, tls, this::startingNanos);
         ReadIndexRounds reads = new ReadIndexRounds(
                 new DivisionReadPeers(division, positions),
                 holder::whenApplied,
@@ -276,7 +278,7 @@ public final class RaftNode implements Replica {
         PeerConditions conditions =
                 new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
         running = new ServerParts(server, division, sender, commit, positions, reads, conditions);
-        watchdog.start(division, conditions, this::isStarting, () -> LeadershipTransfer.stepDown(server, division));
+        watchdog.start(division, conditions, () -> !caughtUp, () -> LeadershipTransfer.stepDown(server, division));
         PeriodicJobs.schedule(
                 checks,
                 Duration.ZERO,
@@ -320,9 +322,9 @@ public final class RaftNode implements Replica {
         Thread.ofPlatform().name("raft-close").daemon().start(() -> close(parts));
     }
 
-    /** Whether this node has not caught up with the others since its start. */
-    private boolean isStarting() {
-        return !caughtUp;
+    /** Returns for how long this node has been catching up since its server started; 0 once it has. */
+    private long startingNanos() {
+        return caughtUp ? 0 : System.nanoTime() - startedNanos;
     }
 
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
@@ -399,8 +401,8 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public boolean isStarting() {
-            return RaftNode.this.isStarting();
+        public long startingNanos() {
+            return RaftNode.this.startingNanos();
         }
 
         @Override

@@ -39,7 +39,7 @@ final class RaftTls {
         // not OpenSSL: it reads the key only once, not at each handshake
         builder.setSslProvider(SslProvider.JDK);
         builder.setProtocols(ReloadingTls.PROTOCOL);
-        builder.setCipherSuites(CipherSuites.TLS_1_3);
+        builder.setCipherSuites(CipherSuites.ofServer(tls.sslContext()));
         return builder.build();
     }
 }

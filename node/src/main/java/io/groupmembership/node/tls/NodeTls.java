@@ -81,7 +81,7 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
     }
 
     private void apply(HttpServerOptions options, ClientAuth clientAuth, Set<String> callers) {
-        CipherSuites.TLS_1_3.forEach(options::addEnabledCipherSuite);
+        reloading.ifPresent(tls -> CipherSuites.ofServer(tls.sslContext()).forEach(options::addEnabledCipherSuite));
         reloading.ifPresent(tls -> options.setSsl(true)
                 // otherwise each record gets a new buffer
                 .setSslEngineOptions(new JdkSSLEngineOptions().setPooledHeapBuffers(true))

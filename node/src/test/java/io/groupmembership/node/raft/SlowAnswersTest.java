@@ -61,7 +61,7 @@ class SlowAnswersTest {
                 .setRaftGroup(RaftGroup.valueOf(division.getGroup().getGroupId(), throughRelay))
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();
-        ClientReconnector reconnector = new ClientReconnector(client, () -> false);
+        ClientReconnector reconnector = new ClientReconnector(client, () -> 0);
         sender = new BatchSender(division, client, reconnector, scheduler);
         link = new PeerMessageSender(division, client, reconnector, _ -> {});
     }

@@ -17,7 +17,6 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -81,7 +80,7 @@ final class ApiServerClient {
     private static HttpClient client(SSLContext trust) {
         SSLParameters parameters = trust.getDefaultSSLParameters();
         parameters.setCipherSuites(
-                CipherSuites.fastestFirst(List.of(parameters.getCipherSuites())).toArray(String[]::new));
+                CipherSuites.fastestFirst(parameters.getCipherSuites()).toArray(String[]::new));
         return HttpClient.newBuilder()
                 .sslContext(trust)
                 .sslParameters(parameters)

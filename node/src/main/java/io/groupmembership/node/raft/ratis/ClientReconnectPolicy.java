@@ -41,10 +41,10 @@ final class ClientReconnectPolicy {
     }
 
     /** Returns whether to replace the connection after a request that was not answered in time. */
-    boolean onTimeout(long sentNanos, boolean starting, long nowNanos) {
+    boolean onTimeout(long sentNanos, long startingNanos, long nowNanos) {
         boolean silent = answered
                 ? answeredNanos - sentNanos < 0
-                : nowNanos - openedNanos >= FirstAnswerTimeout.nanos(FIRST_ANSWER_NANOS, starting);
+                : nowNanos - openedNanos >= FirstAnswerTimeout.nanos(FIRST_ANSWER_NANOS, startingNanos);
         return silent && onError(sentNanos, nowNanos);
     }
 

@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.ratis;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
@@ -14,12 +14,12 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
  */
 public final class ClientReconnector {
     private final RaftClient client;
-    private final BooleanSupplier starting;
+    private final LongSupplier startingNanos;
     private final Map<RaftPeerId, ClientReconnectPolicy> connections = new HashMap<>();
 
-    /** @param starting see {@link FirstAnswerTimeout} */
-    public ClientReconnector(RaftClient client, BooleanSupplier starting) {
-        this.starting = starting;
+    /** @param startingNanos see {@link FirstAnswerTimeout} */
+    public ClientReconnector(RaftClient client, LongSupplier startingNanos) {
+        this.startingNanos = startingNanos;
         this.client = client;
     }
 
@@ -52,7 +52,7 @@ public final class ClientReconnector {
         long now = System.nanoTime();
         boolean late = cause instanceof TimeoutException || cause instanceof TimeoutIOException;
         return late
-                ? connection.onTimeout(sentNanos, starting.getAsBoolean(), now)
+                ? connection.onTimeout(sentNanos, startingNanos.getAsLong(), now)
                 : connection.onError(sentNanos, now);
     }
 }

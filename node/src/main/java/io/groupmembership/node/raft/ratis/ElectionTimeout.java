@@ -8,6 +8,9 @@ import org.apache.ratis.server.RaftServer;
  * own timeouts.
  */
 public final class ElectionTimeout {
+    private static final int STARTING_MAX_MILLIS = 4_000;
+    private static final int MAX_STARTING_FACTOR = 4;
+
     private ElectionTimeout() {}
 
     public static void setFactor(RaftServer.Division division, int factor) {
@@ -17,10 +20,10 @@ public final class ElectionTimeout {
 
     /**
      * Returns the factor for a node that has not caught up since its start. A new leader's first heartbeats wait for
-     * handshakes, which may take seconds then, and without this the nodes would elect again.
+     * handshakes, which may take seconds then, and without this the nodes would start another election.
      */
     public static int factorWhileStarting(RaftServer.Division division) {
-        return Math.clamp(2_000 / division.properties().minRpcTimeoutMs(), 1, 4);
+        return Math.clamp(STARTING_MAX_MILLIS / (2 * division.properties().minRpcTimeoutMs()), 1, MAX_STARTING_FACTOR);
     }
 
     /** Returns the current factor. It also applies to the timeouts after which connections are replaced. */

@@ -3,16 +3,18 @@ package io.groupmembership.node.raft.ratis;
 import java.time.Duration;
 
 /**
- * Says how long a new connection to another node may take for its first answer. On a node that has just started and
- * lacks processor time, a TLS handshake takes seconds, and replacing the connection would only start it again.
+ * Gives the new connections of a starting node more time for their first answer. If the node lacks processor time, a TLS
+ * handshake takes seconds, and replacing the connection would only start it again.
+ *
+ * <p>The time grows with the start, because the first connections may as well go to the old address of a peer.
  */
 public final class FirstAnswerTimeout {
-    private static final long STARTING_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long MAX_NANOS = Duration.ofSeconds(10).toNanos();
 
     private FirstAnswerTimeout() {}
 
-    /** @param starting whether this node has not caught up with the others since its start */
-    public static long nanos(long usualNanos, boolean starting) {
-        return starting ? Math.max(usualNanos, STARTING_NANOS) : usualNanos;
+    /** @param startingNanos for how long this node has been catching up since its start; 0 once it has */
+    public static long nanos(long usualNanos, long startingNanos) {
+        return Math.max(usualNanos, Math.min(startingNanos / 2, MAX_NANOS));
     }
 }

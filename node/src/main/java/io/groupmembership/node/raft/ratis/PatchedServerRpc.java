@@ -65,7 +65,7 @@ public final class PatchedServerRpc implements GrpcServices {
         // the short timeout of the first election is also how long a candidate waits for the answers
         division.ifPresent(RatisInternals::endFirstElection);
         int factor = division.map(ElectionTimeout::factor).orElse(1);
-        if (votes.checkReconnect(peer, factor, node.isStarting(), System.nanoTime())) {
+        if (votes.checkReconnect(peer, factor, node.startingNanos(), System.nanoTime())) {
             reconnect(peer);
         }
         RequestVoteReplyProto reply = grpc.requestVote(request);

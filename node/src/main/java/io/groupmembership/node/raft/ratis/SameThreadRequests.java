@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Submits requests on the caller's thread. Ratis's server hands each to another thread and waits for that, which costs
- * two thread switches and frees no thread.
+ * two thread switches and frees no thread. It also keeps the streams of other nodes open while a new leader is not ready.
  */
 public record SameThreadRequests(RaftServer server) implements InvocationHandler {
     /** Returns a proxy of the server that submits client requests on the caller's thread. */
@@ -39,7 +39,7 @@ public record SameThreadRequests(RaftServer server) implements InvocationHandler
      * Removes the reason from the refusal of a new leader that is still applying its log. Ratis's client would give up
      * its stream for that reason, so each retry would cost both nodes a TLS handshake.
      */
-    private static RaftClientReply keepingTheStream(RaftClientRequest request, RaftClientReply reply) {
+    private static RaftClientReply withoutNotReadyReason(RaftClientRequest request, RaftClientReply reply) {
         return reply.getLeaderNotReadyException() == null
                 ? reply
                 : RaftClientReply.newBuilder().setRequest(request).build();
@@ -49,7 +49,7 @@ public record SameThreadRequests(RaftServer server) implements InvocationHandler
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("submitClientRequestAsync")) {
             RaftClientRequest request = (RaftClientRequest) arguments[0];
-            return submit(server, request).thenApply(reply -> keepingTheStream(request, reply));
+            return submit(server, request).thenApply(reply -> withoutNotReadyReason(request, reply));
         }
         try {
             return method.invoke(server, arguments);

@@ -16,8 +16,8 @@ public interface TransportHooks {
     /** Returns this node's answer to {@link LogPositionService}. */
     LogPosition position(RaftServer.Division division);
 
-    /** Whether this node has not caught up with the others since its start. */
-    boolean isStarting();
+    /** See {@link FirstAnswerTimeout}. */
+    long startingNanos();
 
     /** Whether this node may ask for votes. */
     boolean isFitToLead();

@@ -25,12 +25,12 @@ final class VoteReconnectPolicy {
      * Records that a request is about to be sent.
      *
      * @param factor see {@link ElectionTimeout}. Without it, a starved node would never finish a handshake
-     * @param starting see {@link FirstAnswerTimeout}
+     * @param startingNanos see {@link FirstAnswerTimeout}
      * @return whether the peer has been silent for so long that its connection must be replaced
      */
-    boolean checkReconnect(RaftPeerId peer, int factor, boolean starting, long nowNanos) {
+    boolean checkReconnect(RaftPeerId peer, int factor, long startingNanos, long nowNanos) {
         long since = sinceNanos.computeIfAbsent(peer, _ -> nowNanos);
-        return nowNanos - since >= FirstAnswerTimeout.nanos(factor * timeoutNanos, starting)
+        return nowNanos - since >= FirstAnswerTimeout.nanos(factor * timeoutNanos, startingNanos)
                 && sinceNanos.replace(peer, since, nowNanos);
     }
 

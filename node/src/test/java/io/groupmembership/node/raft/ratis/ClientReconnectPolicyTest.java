@@ -15,15 +15,15 @@ class ClientReconnectPolicyTest {
         connection.onReply(10 * SECOND);
 
         assertThat(LongStream.rangeClosed(12, 22)
-                        .filter(now -> connection.onTimeout((now - 1) * SECOND, false, now * SECOND)))
+                        .filter(now -> connection.onTimeout((now - 1) * SECOND, 0, now * SECOND)))
                 .containsExactly(12L, 16L, 20L);
     }
 
     @Test
-    void aStartingNodeGivesEachNewConnectionTenSeconds() {
-        assertThat(LongStream.rangeClosed(1, 25)
-                        .filter(now -> connection.onTimeout((now - 1) * SECOND, true, now * SECOND)))
-                .containsExactly(10L, 20L);
+    void aStartingNodeGivesEachNewConnectionMoreTimeUpToTenSeconds() {
+        assertThat(LongStream.rangeClosed(1, 40)
+                        .filter(now -> connection.onTimeout((now - 1) * SECOND, now * SECOND, now * SECOND)))
+                .containsExactly(4L, 8L, 16L, 26L, 36L);
     }
 
     @Test
@@ -31,7 +31,7 @@ class ClientReconnectPolicyTest {
         for (long now = 1; now < 60; now++) {
             connection.onReply(now * SECOND);
 
-            assertThat(connection.onTimeout((now - 1) * SECOND, false, now * SECOND))
+            assertThat(connection.onTimeout((now - 1) * SECOND, 0, now * SECOND))
                     .isFalse();
         }
     }

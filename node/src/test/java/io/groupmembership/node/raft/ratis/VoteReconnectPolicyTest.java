@@ -3,6 +3,7 @@ package io.groupmembership.node.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
@@ -12,11 +13,10 @@ class VoteReconnectPolicyTest {
     private final VoteReconnectPolicy unanswered = new VoteReconnectPolicy(Duration.ofSeconds(1));
 
     private int factor = 1;
-    private boolean starting;
 
     private boolean requestAt(long millis) {
         return unanswered.checkReconnect(
-                NODE, factor, starting, Duration.ofMillis(millis).toNanos());
+                NODE, factor, 0, Duration.ofMillis(millis).toNanos());
     }
 
     @Test
@@ -38,14 +38,12 @@ class VoteReconnectPolicyTest {
     }
 
     @Test
-    void aStartingNodeWaitsTenSecondsUntilItHasCaughtUp() {
-        starting = true;
-        assertThat(requestAt(0)).isFalse();
-        assertThat(requestAt(9_900)).isFalse();
-        assertThat(requestAt(10_100)).isTrue();
-
-        starting = false;
-        assertThat(requestAt(11_200)).isTrue();
+    void aStartingNodeWaitsLongerEachTime() {
+        assertThat(LongStream.rangeClosed(0, 30).filter(second -> {
+                    long nanos = Duration.ofSeconds(second).toNanos();
+                    return unanswered.checkReconnect(NODE, 1, nanos, nanos);
+                }))
+                .containsExactly(1L, 2L, 4L, 8L, 16L, 26L);
     }
 
     @Test

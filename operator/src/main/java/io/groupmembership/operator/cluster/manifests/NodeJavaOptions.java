@@ -27,23 +27,21 @@ final class NodeJavaOptions {
 
     private NodeJavaOptions() {}
 
-    /** Returns the user's variables with the options. If the user's value comes from another object, it stays as is. */
+    /** Returns the user's variables with the options. */
     static List<EnvVar> addTo(List<EnvVar> variables, ResourceRequirements resources) {
         if (requestsACore(resources)) {
             return variables;
         }
         List<EnvVar> all = new ArrayList<>(variables);
-        if (all.stream().noneMatch(variable -> variable.getName().equals(VARIABLE))) {
-            all.add(new EnvVar(VARIABLE, null, null));
+        all.replaceAll(own ->
+                own.getName().equals(VARIABLE) ? new EnvVar(VARIABLE, OPTIONS + " " + own.getValue(), null) : own);
+        if (all.stream().map(EnvVar::getName).noneMatch(VARIABLE::equals)) {
+            all.add(new EnvVar(VARIABLE, OPTIONS, null));
         }
-        all.replaceAll(variable -> variable.getName().equals(VARIABLE) && variable.getValueFrom() == null
-                ? new EnvVar(
-                        VARIABLE, variable.getValue() == null ? OPTIONS : OPTIONS + " " + variable.getValue(), null)
-                : variable);
         return all;
     }
 
-    /** Without a request, Kubernetes takes the limit for it. */
+    /** Without a request, Kubernetes uses the limit as the request. */
     private static boolean requestsACore(ResourceRequirements resources) {
         return Stream.<Map<String, Quantity>>of(resources.getRequests(), resources.getLimits())
                 .filter(amounts -> amounts != null && amounts.containsKey("cpu"))

@@ -189,7 +189,10 @@ public final class ClusterPlan {
         boolean allAnswer = IntStream.range(0, replicas())
                 .allMatch(ordinal ->
                         observed.node(ordinal).flatMap(NodeObservation::state).isPresent());
-        boolean allEmpty = observed.nodes().stream().noneMatch(NodeObservation::isFormed);
+        // a node that still waits for its admission has no data
+        boolean allEmpty = observed.nodes().stream()
+                .allMatch(node ->
+                        !node.isFormed() || (node.isRunning() && !node.wasAdmitted() && !observed.isForeign(node)));
         boolean founderLost = observed.nodes().stream()
                 .noneMatch(node -> node.isPeer(identity().founder()));
         if (allAnswer && allEmpty && founderLost) {
@@ -214,13 +217,14 @@ public final class ClusterPlan {
                 .filter(node -> node.isUnformed() && !node.terminating())
                 .sorted(Comparator.comparing(isFounder::test))
                 .toList();
-        // once a cluster has begun, the recovery epoch may change until there is a majority that can admit the node
+        // the recovery epoch can't change before the founder is formed, or while there is a majority
         boolean epochIsKnown = empty.stream().anyMatch(isFounder)
                 || (observed.hasMajority() && observed.leader().isPresent());
-        return empty.stream()
-                .filter(_ -> epochIsKnown)
-                .findFirst()
-                .map(node -> new Form(node.nodeId(), node.peerId(), isFounder.test(node), minimumPeers()));
+        if (empty.isEmpty() || !epochIsKnown) {
+            return Optional.empty();
+        }
+        NodeObservation next = empty.getFirst();
+        return Optional.of(new Form(next.nodeId(), next.peerId(), isFounder.test(next), minimumPeers()));
     }
 
     /**

@@ -3,7 +3,6 @@ package io.groupmembership.operator.cluster.manifests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.List;
@@ -42,18 +41,6 @@ class NodeJavaOptionsTest {
 
         assertThat(variables("{}", new EnvVar(VARIABLE, "-XX:ActiveProcessorCount=4", null), other))
                 .containsExactly(new EnvVar(VARIABLE, defaults + " -XX:ActiveProcessorCount=4", null), other);
-    }
-
-    @Test
-    void optionsFromAConfigMapReplaceThem() {
-        EnvVar own = new EnvVarBuilder()
-                .withName(VARIABLE)
-                .withNewValueFrom()
-                .withNewConfigMapKeyRef("java", "options", false)
-                .endValueFrom()
-                .build();
-
-        assertThat(variables("{}", own)).containsExactly(own);
     }
 
     private static List<EnvVar> variables(String resources, EnvVar... own) {

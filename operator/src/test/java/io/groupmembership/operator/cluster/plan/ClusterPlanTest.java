@@ -292,6 +292,21 @@ class ClusterPlanTest {
         }
 
         @Test
+        void aFounderThatIsWipedBeforeItHasAdmittedAnybodyHasLostTheData() {
+            refuses(
+                    ObservationBuilder.wanting(3)
+                            .replicas(3)
+                            .foundedOn("0a")
+                            .unformed("0x")
+                            .admissible("1b")
+                            .admissible("2c")
+                            .forming()
+                            .next(),
+                    "DataLost",
+                    "all volumes of the cluster are empty");
+        }
+
+        @Test
         void aSilentNodeIsAwaitedBecauseItsVolumeMayStillExist() {
             waits(
                     ObservationBuilder.wanting(3)

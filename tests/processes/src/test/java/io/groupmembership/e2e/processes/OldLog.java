@@ -20,10 +20,10 @@ final class OldLog {
     private static final int HEADER_BYTES = 8;
 
     /** The tag and the length of the field {@code clientId}, near the end of an entry. */
-    private static final String CLIENT_ID_FIELD = "\u0072\u0010";
+    private static final String CLIENT_ID_FIELD = "r\020";
 
     /** The used part of a segment. Each record has a length, a {@code LogEntryProto} and a checksum. */
-    private record Segment(byte[] bytes, ByteBuffer lastEntry) {}
+    private record Segment(ByteBuffer bytes, ByteBuffer lastEntry) {}
 
     private OldLog() {}
 
@@ -34,7 +34,7 @@ final class OldLog {
         }
         // a node may lack the last tick
         Segment longest = segments.stream()
-                .max(Comparator.comparingInt(segment -> segment.bytes.length))
+                .max(Comparator.comparingInt(segment -> segment.bytes.limit()))
                 .orElseThrow();
         byte[] extended = extend(longest, entries);
         for (RaftFiles node : nodes) {
@@ -50,7 +50,7 @@ final class OldLog {
             last = in.slice(in.position(), length);
             in.position(in.position() + length + Integer.BYTES);
         }
-        return new Segment(Arrays.copyOf(in.array(), in.position()), last);
+        return new Segment(in.flip(), last);
     }
 
     private static byte[] extend(Segment segment, int entries) {
@@ -63,7 +63,7 @@ final class OldLog {
         int client =
                 new String(rest, StandardCharsets.ISO_8859_1).lastIndexOf(CLIENT_ID_FIELD) + CLIENT_ID_FIELD.length();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(segment.bytes);
+        out.write(segment.bytes.array(), 0, segment.bytes.limit());
         for (int i = 0; i < entries; i++) {
             head[3]++;
             ByteBuffer.wrap(rest).putInt(client, i);
