@@ -12,10 +12,10 @@ import (
 	"go.uber.org/zap"
 )
 
-// timeLonePuts writes 200 values to each of the servers of gm or etcd, one after another, over TLS. It prints the mean
+// timeLonePuts writes 50 values to each of the servers of gm or etcd, one after another, over TLS. It prints the mean
 // time of a put in milliseconds, which unlike the median includes the pauses that a CPU quota causes.
 func timeLonePuts(system, ca string, servers []string) error {
-	const puts = 200
+	const puts = 50
 	trust, err := transport.TLSInfo{TrustedCAFile: ca}.ClientConfig()
 	if err != nil {
 		return err

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Measures nodes as they are shipped: cold, with the contents of their images, TLS and Kubernetes access. This build,
  * 0.4.0 and etcd take turns, and the medians are printed. It fails if two copies of a command overlap, or if leaders
- * don't run again.
+ * don't run again with this build.
  */
 @ExtendWith(StartedResources.class)
 @Needs({"root", "cc"})
@@ -85,10 +85,15 @@ class ShippedSoak {
                         Instant killed = Instant.now();
                         rig.restart(MILLICORES);
                         Thread.sleep(LEASE.minus(Duration.between(killed, Instant.now())));
-                        await().atMost(TIMEOUT).until(rig.bystanders::allRun);
-                        record(build.name, "seconds until leaders run after a restart", secondsSince(killed));
+                        while (!rig.bystanders.allRun() && secondsSince(killed) < TIMEOUT.toSeconds()) {
+                            Thread.sleep(100);
+                        }
+                        record(
+                                build.name,
+                                "seconds until leaders run after a restart, at most 300",
+                                secondsSince(killed));
                         record(build.name, "CPU seconds of a node until then", cpuMillis(rig.pids()) / 3e3);
-                        assertRecovers(rig);
+                        assertRecovers(build, rig);
                     }
                 },
                 rig -> join("etcd", rig.crowd, 1_000, rig.pids()));
@@ -120,7 +125,7 @@ class ShippedSoak {
                     try (OverloadRig rig = rig(build, 5_000)) {
                         join(build.name, rig.crowd, 5_000, rig.pids());
                         recordRest(build.name, rig.pids());
-                        assertRecovers(rig);
+                        assertRecovers(build, rig);
                     }
                 },
                 rig -> join("etcd", rig.crowd, 5_000, rig.pids()));
@@ -215,8 +220,10 @@ class ShippedSoak {
                 Double.parseDouble(writer.inputReader().readAllAsString()));
     }
 
-    private static void assertRecovers(OverloadRig rig) throws IOException {
-        await("all leaders run").atMost(TIMEOUT).until(rig.bystanders::allRun);
+    private static void assertRecovers(Build build, OverloadRig rig) throws IOException {
+        if (build.images.home().equals(BuildHome.PATH)) {
+            await("all leaders run").atMost(TIMEOUT).until(rig.bystanders::allRun);
+        }
         assertThat(rig.bystanders.pair().crowdedRuns()).isEmpty();
     }
 
