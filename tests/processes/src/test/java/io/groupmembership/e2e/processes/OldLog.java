@@ -63,7 +63,9 @@ final class OldLog {
         int client =
                 new String(rest, StandardCharsets.ISO_8859_1).lastIndexOf(CLIENT_ID_FIELD) + CLIENT_ID_FIELD.length();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(segment.bytes.array(), segment.bytes.arrayOffset(), segment.bytes.limit());
+        byte[] used = new byte[segment.bytes.limit()];
+        segment.bytes.get(used);
+        out.writeBytes(used);
         for (int i = 0; i < entries; i++) {
             head[3]++;
             ByteBuffer.wrap(rest).putInt(client, i);
