@@ -186,15 +186,15 @@ class ShippedSoak {
 
     private void join(String system, CrowdProcess crowd, int pods, List<Long> nodes) throws IOException {
         Instant begun = Instant.now();
-        long before = cpuMillis(nodes);
+        double before = cpuMillis(nodes);
         assertThat(crowd.join(pods).joins()).isEqualTo(pods);
         record(system, "seconds until " + pods + " have joined", secondsSince(begun));
-        record(system, "CPU ms of all nodes for each", (cpuMillis(nodes) - before) / (double) pods);
+        record(system, "CPU ms of all nodes for each", (cpuMillis(nodes) - before) / pods);
     }
 
     private void recordRest(String system, List<Long> nodes) throws InterruptedException {
         Thread.sleep(Duration.ofSeconds(10));
-        long before = cpuMillis(nodes);
+        double before = cpuMillis(nodes);
         Thread.sleep(Duration.ofSeconds(20));
         record(system, "millicores of a node at rest", (cpuMillis(nodes) - before) / 20.0 / nodes.size());
     }
@@ -264,8 +264,8 @@ class ShippedSoak {
         return Files.createTempDirectory(directory, "trial");
     }
 
-    private static long cpuMillis(List<Long> pids) {
-        return CpuTime.of(pids).toMillis();
+    private static double cpuMillis(List<Long> pids) {
+        return CpuTime.of(pids).toNanos() / 1e6;
     }
 
     private void record(String system, String what, double figure) {
