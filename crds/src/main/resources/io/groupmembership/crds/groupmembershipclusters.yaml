@@ -313,9 +313,9 @@ spec:
                       properties:
                         cpuLimitIfRequired:
                           x-kubernetes-int-or-string: true
-                          minimum: 0
                           description: The sidecar's CPU limit in a pod whose containers all have one, unless `limits` sets one or the pod's
                             class is Guaranteed. It is at least 100m.
+                          minimum: 0
                           maxLength: 16
                           pattern: ^[0-9]+(m|\.[0-9]+)?$
                         requests:

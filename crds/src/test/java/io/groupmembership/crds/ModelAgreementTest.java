@@ -186,6 +186,10 @@ class ModelAgreementTest {
                         property.getName(), property.getGetter().getAnnotated().getGenericReturnType());
             }
         }
+        if (path.equals("spec.sidecar.resources")) {
+            // the released model has Kubernetes' type here, so SidecarTemplate.cpuLimitIfRequired reads this field
+            properties.put("cpuLimitIfRequired", Quantity.class);
+        }
         assertThat(schema.path("properties")).as(path).isNotEmpty();
         schema.path("properties").properties().forEach(property -> {
             Type component = properties.get(property.getKey());
