@@ -62,7 +62,7 @@ public record LocalTls(CertificateDirectory certificates) {
     }
 
     /** The directory with a node's files; issues or renews its certificate if it is missing or due. */
-    Path ensureNodeCertificate(LocalNode node, Instant now) throws IOException {
+    public Path ensureNodeCertificate(LocalNode node, Instant now) throws IOException {
         refuseIfMissing();
         List<String> ips =
                 CertificateRequest.isIp(node.host()) ? List.of(node.host(), "::1") : List.of("127.0.0.1", "::1");

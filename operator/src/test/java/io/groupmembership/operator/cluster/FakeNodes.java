@@ -196,11 +196,16 @@ final class FakeNodes implements AutoCloseable {
         require(volume.peerId.equals(request.peerId()) && volume.clusterId.isEmpty(), "only an empty node is formed");
         volume.clusterId = Objects.requireNonNull(request.clusterId());
         volume.epoch = Objects.requireNonNull(request.recoveryEpoch());
+        if (clusterId.isEmpty()) {
+            // the first node that is formed need not be the founder
+            clusterId = volume.clusterId;
+            epoch = volume.epoch;
+        }
+        require(volume.clusterId.equals(clusterId) && volume.epoch == epoch, "a node is formed for this cluster");
         if (Objects.requireNonNull(request.founder())) {
             require(configuration.isEmpty(), "a cluster is founded once");
             beginGroup(ordinal, volume);
         }
-        require(volume.clusterId.equals(clusterId) && volume.epoch == epoch, "a node is formed for this cluster");
     }
 
     private void beginGroup(int ordinal, Volume volume) {

@@ -3,9 +3,6 @@ package io.groupmembership.bench.training;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.groupmembership.certificates.CertificateAuthority;
-import io.groupmembership.certificates.CertificateRequest;
-import io.groupmembership.certificates.KeyedCertificate;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -13,11 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 
 /**
  * A Kubernetes that grants every lease and stores nothing: enough for an operator to start and to lead. It has one
@@ -42,17 +34,7 @@ final class StubKubernetes implements AutoCloseable {
 
     private final HttpsServer server;
 
-    /** @param credentials gets the files ca.crt and token, as a pod has them */
-    StubKubernetes(Path credentials) throws IOException, TlsException {
-        Duration life = Duration.ofDays(1);
-        CertificateAuthority authority = CertificateAuthority.create("kubernetes", life, Instant.now());
-        KeyedCertificate own = authority.issue(
-                CertificateRequest.node("kubernetes", List.of(), List.of("127.0.0.1"), life), Instant.now());
-        Files.writeString(credentials.resolve("ca.crt"), authority.keyed().certificatePem());
-        Files.writeString(credentials.resolve("tls.crt"), own.certificatePem());
-        Files.writeString(credentials.resolve("tls.key"), own.keyPem());
-        Files.writeString(credentials.resolve("token"), "header.claims.signature");
-        TlsFiles files = TlsFiles.in(credentials);
+    StubKubernetes(TlsFiles files) throws IOException, TlsException {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(ReloadingTls.of(files).sslContext()));
         server.createContext("/", StubKubernetes::answer);

@@ -8,16 +8,19 @@ import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.local.LocalCluster;
 import io.groupmembership.cli.local.LocalPorts;
+import io.groupmembership.cli.local.LocalTls;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -126,7 +129,12 @@ final class TrainingRun implements AutoCloseable {
     /** Turns TLS on, and starts the API server. Returns the settings with which nodes use it. */
     private List<String> prepareKubernetes() throws IOException, TlsException {
         cluster.useTls();
-        kubernetes = new StubKubernetes(work);
+        LocalTls tls = cluster.directory().tls();
+        tls.ensureNodeCertificate(cluster.nodes().node(recorded).orElseThrow(), Instant.now());
+        TlsFiles certificate = TlsFiles.in(tls.certificates().directory(recorded));
+        kubernetes = new StubKubernetes(certificate);
+        Files.copy(certificate.ca(), work.resolve("ca.crt"));
+        Files.writeString(work.resolve("token"), "header.claims.signature");
         return List.of(
                 "-Dgm.access=kubernetes",
                 "-Dgm.kubernetes-url=" + kubernetes.url(),
