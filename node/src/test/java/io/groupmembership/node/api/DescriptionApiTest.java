@@ -8,10 +8,14 @@ import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasItems;
 import static org.hamcrest.Matchers.hasKey;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.groupmembership.node.api.openapi.FieldLimits;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.path.json.JsonPath;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +28,16 @@ import org.junit.jupiter.api.Test;
 @TestProfile(InMemoryNode.class)
 @Tag("slow")
 class DescriptionApiTest {
+    @Test
+    void theDocumentIsTheSameInYamlAndJson() throws IOException {
+        JsonNode json =
+                new JsonMapper().readTree(given().get("/q/openapi?format=json").asByteArray());
+        String yaml = given().get("/q/openapi").asString();
+
+        assertThat(yaml).contains("\nopenapi: 3.").doesNotContain("x-smallrye", "x-quarkus");
+        assertThat(new YAMLMapper().readTree(yaml)).isEqualTo(json);
+    }
+
     @Test
     void everyOperationIsDescribedWithItsProblems() {
         JsonPath api =
