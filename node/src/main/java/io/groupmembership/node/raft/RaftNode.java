@@ -278,7 +278,7 @@ public final class RaftNode implements Replica {
         PeerConditions conditions =
                 new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
         running = new ServerParts(server, division, sender, commit, positions, reads, conditions);
-        watchdog.start(division, conditions, () -> !caughtUp, () -> LeadershipTransfer.stepDown(server, division));
+        watchdog.start(division, conditions, this::startingNanos, () -> LeadershipTransfer.stepDown(server, division));
         PeriodicJobs.schedule(
                 checks,
                 Duration.ZERO,

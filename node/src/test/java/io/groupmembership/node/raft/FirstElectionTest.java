@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.node.raft.ratis.ElectionTimeout;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -36,6 +38,19 @@ class FirstElectionTest {
                     .untilAsserted(() -> assertThat((TimeDuration) timeout.invoke(division))
                             .as("the wait for votes")
                             .isGreaterThanOrEqualTo(division.properties().minRpcTimeout()));
+        }
+    }
+
+    /** With a longer timeout, it tells its leader that it is busy, and a blocked leader then keeps the lead. */
+    @Test
+    void aNodeThatCannotCatchUpReturnsToTheUsualElectionTimeout(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 2, TestCluster.SHORT_ELECTION_TIMEOUT)) {
+            RaftServer.Division division = cluster.start("node-1").division().orElseThrow();
+
+            assertThat(ElectionTimeout.factorWhileStarting(division, TimeUnit.SECONDS.toNanos(5)))
+                    .isGreaterThan(1);
+            assertThat(ElectionTimeout.factorWhileStarting(division, TimeUnit.SECONDS.toNanos(31)))
+                    .isOne();
         }
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
@@ -30,12 +30,12 @@ public final class ProgressWatchdog implements AutoCloseable {
     private long abstainUntilNanos = System.nanoTime();
 
     /**
-     * @param starting whether this node has not caught up with the others since its start
+     * @param startingNanos for how long this node has been catching up since its start; 0 once it has
      * @param stepDown ends this node's term as the leader; must return at once
      */
     public void start(
-            RaftServer.Division division, PeerConditions conditions, BooleanSupplier starting, Runnable stepDown) {
-        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, conditions, starting, stepDown));
+            RaftServer.Division division, PeerConditions conditions, LongSupplier startingNanos, Runnable stepDown) {
+        Thread.ofPlatform().name("watchdog").daemon().start(() -> run(division, conditions, startingNanos, stepDown));
     }
 
     /** Records that a loop has run, and how soon it should run again. */
@@ -53,13 +53,13 @@ public final class ProgressWatchdog implements AutoCloseable {
     }
 
     private void run(
-            RaftServer.Division division, PeerConditions conditions, BooleanSupplier starting, Runnable stepDown) {
+            RaftServer.Division division, PeerConditions conditions, LongSupplier startingNanos, Runnable stepDown) {
         StallDetector stalls = new StallDetector(System.nanoTime());
         CpuStarvation starvation = new CpuStarvation(CpuWaitTime::waitedNanos, System.nanoTime());
         try {
             while (!closed) {
                 reportStarvation(starvation.onWakeUp(System.nanoTime()));
-                int startFactor = starting.getAsBoolean() ? ElectionTimeout.factorWhileStarting(division) : 1;
+                int startFactor = ElectionTimeout.factorWhileStarting(division, startingNanos.getAsLong());
                 ElectionTimeout.setFactor(division, Math.max(starvationFactor, startFactor));
                 try {
                     check(division, conditions, stalls, stepDown);

@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.ratis;
 
+import java.time.Duration;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -10,6 +11,7 @@ import org.apache.ratis.server.RaftServer;
 public final class ElectionTimeout {
     private static final int STARTING_MAX_MILLIS = 4_000;
     private static final int MAX_STARTING_FACTOR = 4;
+    private static final long MAX_STARTING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private ElectionTimeout() {}
 
@@ -21,8 +23,16 @@ public final class ElectionTimeout {
     /**
      * Returns the factor for a node that has not caught up since its start. A new leader's first heartbeats wait for
      * handshakes, which may take seconds then, and without this the nodes would start another election.
+     *
+     * <p>The factor expires, because it also keeps a blocked leader from stepping down, and such a leader may be the
+     * reason why this node can't catch up.
+     *
+     * @param startingNanos for how long this node has been catching up since its start; 0 once it has
      */
-    public static int factorWhileStarting(RaftServer.Division division) {
+    public static int factorWhileStarting(RaftServer.Division division, long startingNanos) {
+        if (startingNanos == 0 || startingNanos > MAX_STARTING_NANOS) {
+            return 1;
+        }
         return Math.clamp(STARTING_MAX_MILLIS / (2 * division.properties().minRpcTimeoutMs()), 1, MAX_STARTING_FACTOR);
     }
 
