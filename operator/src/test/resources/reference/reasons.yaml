@@ -90,7 +90,7 @@
       - Restore the Secret that the message names.
     DataLost:
       - The cluster had formed, but now every volume is empty.
-      - Restore a volume. To start again without the old groups, delete the identity Secrets that the message names.
+      - Restore a volume. To start again without the old groups, delete the identity Secrets, and anything else that the message names.
     MajorityLost:
       - A majority of the volumes is lost.
       - Restore them, or use a [forced recovery](../recovery.md#forced-recovery). Scaling can't repair this.

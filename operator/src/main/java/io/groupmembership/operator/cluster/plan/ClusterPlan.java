@@ -189,10 +189,9 @@ public final class ClusterPlan {
         boolean allAnswer = IntStream.range(0, replicas())
                 .allMatch(ordinal ->
                         observed.node(ordinal).flatMap(NodeObservation::state).isPresent());
-        // a node that still waits for its admission has no data
-        boolean allEmpty = observed.nodes().stream()
-                .allMatch(node ->
-                        !node.isFormed() || (node.isRunning() && !node.wasAdmitted() && !observed.isForeign(node)));
+        List<NodeObservation> formed =
+                observed.nodes().stream().filter(NodeObservation::isFormed).toList();
+        boolean allEmpty = formed.stream().allMatch(node -> node.hasEmptyLog() && !observed.isForeign(node));
         boolean founderLost = observed.nodes().stream()
                 .noneMatch(node -> node.isPeer(identity().founder()));
         if (allAnswer && allEmpty && founderLost) {
@@ -201,6 +200,7 @@ public final class ClusterPlan {
                     "all volumes of the cluster are empty: restore a volume, or delete the Secret "
                             + observed.names().identitySecret(0)
                             + (identity().recoveryEpoch() > 0 ? ", and those that add a number to this name," : "")
+                            + (formed.isEmpty() ? "" : " and the nodes' PVCs and pods")
                             + " to start again without the old groups"));
         }
         return Optional.empty();

@@ -51,6 +51,11 @@ public record NodeObservation(
                 && !Set.of("starting", "closed").contains(state.orElseThrow().role());
     }
 
+    /** Every log begins with a configuration, so a node that knows no peers has received nothing yet. */
+    boolean hasEmptyLog() {
+        return isRunning() && !wasAdmitted() && state.orElseThrow().peers().isEmpty();
+    }
+
     /** Whether the node's own log shows that its peer is or was in the configuration. */
     boolean wasAdmitted() {
         return state.filter(raft -> raft.role().equals("removed")

@@ -303,7 +303,21 @@ class ClusterPlanTest {
                             .forming()
                             .next(),
                     "DataLost",
-                    "all volumes of the cluster are empty");
+                    "and the nodes' PVCs and pods to start again");
+        }
+
+        @Test
+        void aNewNodeThatHasReceivedTheLogIsNotCalledEmpty() {
+            refuses(
+                    ObservationBuilder.wanting(3)
+                            .replicas(2)
+                            .foundedOn("0a")
+                            .configuration("", "0a")
+                            .unformed("0x")
+                            .outsider("1b", "follower", "0a")
+                            .next(),
+                    "MajorityLost",
+                    "are lost");
         }
 
         @Test
