@@ -407,7 +407,7 @@ public final class NodeManifests {
                 .addToEnv(HeartbeatSecret.setting())
                 .addAllToEnv(security.settings())
                 .addAllToEnv(probes.settings())
-                .addAllToEnv(NodeJavaOptions.addTo(spec.env(), spec.resourcesOrDefault()))
+                .addAllToEnv(NodeJavaOptions.addTo(spec.env(), image, spec.resourcesOrDefault()))
                 .withResources(spec.resourcesOrDefault())
                 .withStartupProbe(probes.of("/q/health/live", 1, 300))
                 .withLivenessProbe(probes.of("/q/health/live", 10, 6))
