@@ -81,14 +81,18 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
     }
 
     private void apply(HttpServerOptions options, ClientAuth clientAuth, Set<String> callers) {
-        reloading.ifPresent(tls -> CipherSuites.ofServer(tls.sslContext()).forEach(options::addEnabledCipherSuite));
-        reloading.ifPresent(tls -> options.setSsl(true)
+        if (reloading.isEmpty()) {
+            return;
+        }
+        ReloadingTls tls = reloading.get();
+        CipherSuites.ofServer(tls.sslContext()).forEach(options::addEnabledCipherSuite);
+        options.setSsl(true)
                 // otherwise each record gets a new buffer
                 .setSslEngineOptions(new JdkSSLEngineOptions().setPooledHeapBuffers(true))
                 .setEnabledSecureTransportProtocols(Set.of(ReloadingTls.PROTOCOL))
                 .setKeyCertOptions(KeyCertOptions.wrap(tls.keyManager()))
                 .setTrustOptions(TrustOptions.wrap(tls.trustManager(callers)))
-                .setClientAuth(clientAuth));
+                .setClientAuth(clientAuth);
     }
 
     /** Configures the client port of a node that does not belong to a cluster yet. */

@@ -18,6 +18,7 @@ record ConnectionWarmer(NodeList nodes, LockedAgentState state, Backoff backoff)
     private static final Duration PERIOD = Duration.ofSeconds(30);
 
     ConnectionWarmer(NodeList nodes, LockedAgentState state) {
+        // Duration.dividedBy would initialize BigDecimal, which delays the start
         this(nodes, state, new Backoff(Duration.ofMillis(PERIOD.toMillis() / 8), PERIOD.plus(PERIOD), new Random()));
     }
 
