@@ -12,15 +12,15 @@ import (
 	"go.uber.org/zap"
 )
 
-// timeLonePuts writes 50 values to each of the servers of gm or etcd, one after another, over TLS. It prints the mean
-// time of a put in milliseconds, which unlike the median includes the pauses that a CPU quota causes.
+// timeLonePuts writes one value at a time over TLS, to each of the servers of gm or etcd in turn. It prints the time of a
+// put in milliseconds: for the first 150 puts, and for 600 after 20 s of writing. Both are means, which unlike medians
+// include the pauses that a CPU quota causes.
 func timeLonePuts(system, ca string, servers []string) error {
-	const puts = 50
 	trust, err := transport.TLSInfo{TrustedCAFile: ca}.ClientConfig()
 	if err != nil {
 		return err
 	}
-	var took time.Duration
+	var writers []func() error
 	for _, server := range servers {
 		put := gmPut(&fasthttp.Client{TLSConfig: trust}, server)
 		if system == "etcd" {
@@ -30,19 +30,26 @@ func timeLonePuts(system, ca string, servers []string) error {
 			}
 			put = etcdPut(client)
 		}
-		// the first one opens the connection
-		err := put()
+		writers = append(writers, put)
+	}
+	meanMillis := func(puts int) float64 {
 		began := time.Now()
 		for i := 0; i < puts && err == nil; i++ {
-			err = put()
+			err = writers[i%len(writers)]()
 		}
-		if err != nil {
-			return err
-		}
-		took += time.Since(began)
+		return time.Since(began).Seconds() * 1e3 / float64(puts)
 	}
-	fmt.Println(took.Seconds() * 1e3 / float64(puts*len(servers)))
-	return nil
+	began := time.Now()
+	meanMillis(len(writers)) // opens the connections
+	first := meanMillis(150)
+	for err == nil && time.Since(began) < 20*time.Second {
+		meanMillis(len(writers))
+	}
+	later := meanMillis(600)
+	if err == nil {
+		fmt.Println(first, later)
+	}
+	return err
 }
 
 func gmPut(client *fasthttp.Client, server string) func() error {

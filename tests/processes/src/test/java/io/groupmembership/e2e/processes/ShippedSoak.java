@@ -84,13 +84,15 @@ class ShippedSoak {
                         rig.killWithOldLog(build.replayedEntries);
                         Instant killed = Instant.now();
                         rig.restart(MILLICORES);
+                        // until their leases expire, leaders may run without the nodes
                         Thread.sleep(LEASE.minus(Duration.between(killed, Instant.now())));
                         while (!rig.bystanders.allRun() && secondsSince(killed) < TIMEOUT.toSeconds()) {
                             Thread.sleep(100);
                         }
+                        record(build.name, "seconds without a leader's work", rig.bystanders.idleSeconds(killed));
                         record(
                                 build.name,
-                                "seconds until leaders run after a restart, at most 300",
+                                "seconds until leaders run after a restart, from 15 to 300",
                                 secondsSince(killed));
                         record(build.name, "CPU seconds of a node until then", cpuMillis(rig.pids()) / 3e3);
                         assertRecovers(build, rig);
@@ -187,9 +189,12 @@ class ShippedSoak {
     private void join(String system, CrowdProcess crowd, int pods, List<Long> nodes) throws IOException {
         Instant begun = Instant.now();
         double before = cpuMillis(nodes);
+        List<Long> loadTool = List.of(crowd.process().pid());
+        double loadToolBefore = cpuMillis(loadTool);
         assertThat(crowd.join(pods).joins()).isEqualTo(pods);
         record(system, "seconds until " + pods + " have joined", secondsSince(begun));
         record(system, "CPU ms of all nodes for each", (cpuMillis(nodes) - before) / pods);
+        record(system, "CPU ms of the load tool for each", (cpuMillis(loadTool) - loadToolBefore) / pods);
     }
 
     private void recordRest(String system, List<Long> nodes) throws InterruptedException {
@@ -208,16 +213,16 @@ class ShippedSoak {
     }
 
     private void putAlone(String system, Path ca, List<String> urls) throws Exception {
-        Thread.sleep(Duration.ofSeconds(20));
         Process writer = new ProcessBuilder(
                         Stream.concat(Stream.of(PEERS, "lone-puts", system, ca.toString()), urls.stream())
                                 .toList())
                 .redirectErrorStream(true)
                 .start();
-        record(
-                system,
-                "ms for a lone put",
-                Double.parseDouble(writer.inputReader().readAllAsString()));
+        String output = writer.inputReader().readAllAsString();
+        assertThat(writer.waitFor()).as(output).isZero();
+        String[] millis = output.split(" ", 2);
+        record(system, "ms for each of the first lone puts", Double.parseDouble(millis[0]));
+        record(system, "ms for a lone put after 20 s", Double.parseDouble(millis[1]));
     }
 
     private static void assertRecovers(Build build, OverloadRig rig) throws IOException {
