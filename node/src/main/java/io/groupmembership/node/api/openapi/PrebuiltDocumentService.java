@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PrebuiltDocumentService extends OpenApiDocumentService {
     private final Map<Format, byte[]> documents = new ConcurrentHashMap<>();
 
+    @SuppressWarnings("StaticAssignmentInConstructor")
     PrebuiltDocumentService() {
         // the superclass has no setting for this, but it parses nothing if this class loader has no document
         OpenApiConstants.classLoader = ClassLoader.getPlatformClassLoader();
