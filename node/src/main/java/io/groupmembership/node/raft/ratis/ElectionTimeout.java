@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft.ratis;
 
-import java.time.Duration;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -11,7 +10,6 @@ import org.apache.ratis.server.RaftServer;
 public final class ElectionTimeout {
     private static final int STARTING_MAX_MILLIS = 4_000;
     private static final int MAX_STARTING_FACTOR = 4;
-    private static final long MAX_STARTING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private ElectionTimeout() {}
 
@@ -30,7 +28,7 @@ public final class ElectionTimeout {
      * @param startingNanos for how long this node has been catching up since its start; 0 once it has
      */
     public static int factorWhileStarting(RaftServer.Division division, long startingNanos) {
-        if (startingNanos == 0 || startingNanos > MAX_STARTING_NANOS) {
+        if (!FirstAnswerTimeout.isStarting(startingNanos)) {
             return 1;
         }
         return Math.clamp(STARTING_MAX_MILLIS / (2 * division.properties().minRpcTimeoutMs()), 1, MAX_STARTING_FACTOR);

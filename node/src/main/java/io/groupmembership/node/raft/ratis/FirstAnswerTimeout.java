@@ -10,11 +10,17 @@ import java.time.Duration;
  */
 public final class FirstAnswerTimeout {
     private static final long MAX_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long MAX_STARTING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private FirstAnswerTimeout() {}
 
     /** @param startingNanos for how long this node has been catching up since its start; 0 once it has */
     public static long nanos(long usualNanos, long startingNanos) {
-        return Math.max(usualNanos, Math.min(startingNanos / 2, MAX_NANOS));
+        return isStarting(startingNanos) ? Math.max(usualNanos, Math.min(startingNanos / 2, MAX_NANOS)) : usualNanos;
+    }
+
+    /** A node that takes longer than a start to catch up waits for its peers, and must notice their return at once. */
+    static boolean isStarting(long startingNanos) {
+        return startingNanos > 0 && startingNanos <= MAX_STARTING_NANOS;
     }
 }

@@ -23,7 +23,7 @@ class ClientReconnectPolicyTest {
     void aStartingNodeGivesEachNewConnectionMoreTimeUpToTenSeconds() {
         assertThat(LongStream.rangeClosed(1, 40)
                         .filter(now -> connection.onTimeout((now - 1) * SECOND, now * SECOND, now * SECOND)))
-                .containsExactly(4L, 8L, 16L, 26L, 36L);
+                .containsExactly(4L, 8L, 16L, 26L, 31L, 35L, 39L);
     }
 
     @Test

@@ -38,12 +38,12 @@ class VoteReconnectPolicyTest {
     }
 
     @Test
-    void aStartingNodeWaitsLongerEachTime() {
-        assertThat(LongStream.rangeClosed(0, 30).filter(second -> {
+    void aStartingNodeWaitsLongerEachTimeButOnlyForHalfAMinute() {
+        assertThat(LongStream.rangeClosed(0, 33).filter(second -> {
                     long nanos = Duration.ofSeconds(second).toNanos();
                     return unanswered.checkReconnect(NODE, 1, nanos, nanos);
                 }))
-                .containsExactly(1L, 2L, 4L, 8L, 16L, 26L);
+                .containsExactly(1L, 2L, 4L, 8L, 16L, 26L, 31L, 32L, 33L);
     }
 
     @Test
