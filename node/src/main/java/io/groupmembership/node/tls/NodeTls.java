@@ -55,6 +55,8 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
             ReloadingTls reloading = ReloadingTls.of(
                     files, e -> LOG.warn("gm.tls-dir: {}; the previous certificates stay in use", e.getMessage()));
             KeyFilePermissions.check(files.key().orElseThrow());
+            // fails before any port is open
+            var _ = CipherSuites.ofServer(reloading.sslContext());
             return new NodeTls(Optional.of(reloading));
         } catch (TlsException e) {
             throw new InvalidSetupException("gm.tls-dir: " + e.getMessage());
