@@ -317,7 +317,7 @@ class ClusterPlanTest {
                             .outsider("1b", "follower", "0a")
                             .next(),
                     "MajorityLost",
-                    "are lost");
+                    "demo-0, is lost: restore it, or delete the Secret");
         }
 
         @Test
