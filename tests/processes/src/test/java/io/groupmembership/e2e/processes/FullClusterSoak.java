@@ -3,6 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.e2e.client.AgedClusterFixture;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.Nodes;
@@ -80,8 +81,10 @@ class FullClusterSoak {
                 gm("down", "--data", data());
                 up();
             });
-            assertThat(api(4).get("/v1/raft").json().at("/contents/members").asInt())
-                    .isGreaterThan(ballast.members());
+            // a node leaves out its contents while it applies an entry
+            JsonNode members = await().atMost(TIMEOUT)
+                    .until(() -> api(4).get("/v1/raft").json().at("/contents/members"), JsonNode::isInt);
+            assertThat(members.asInt()).isGreaterThan(ballast.members());
             recover(aged);
 
             gm("down", "--data", data());
