@@ -189,23 +189,21 @@ public final class ClusterPlan {
         boolean allAnswer = IntStream.range(0, replicas())
                 .allMatch(ordinal ->
                         observed.node(ordinal).flatMap(NodeObservation::state).isPresent());
-        boolean allEmpty = observed.nodes().stream()
-                .filter(NodeObservation::isFormed)
-                .allMatch(node -> node.hasEmptyLog() && !observed.isForeign(node));
+        List<NodeObservation> formed =
+                observed.nodes().stream().filter(NodeObservation::isFormed).toList();
+        boolean allEmpty = formed.stream().allMatch(node -> node.hasEmptyLog() && !observed.isForeign(node));
         boolean founderLost = observed.nodes().stream()
                 .noneMatch(node -> node.isPeer(identity().founder()));
         if (allAnswer && allEmpty && founderLost) {
             return Optional.of(new Refuse(
-                    DATA_LOST, "all volumes of the cluster are empty: restore a volume, or " + howToStartAgain()));
+                    DATA_LOST,
+                    "all volumes of the cluster are empty: restore a volume, or delete the Secret "
+                            + observed.names().identitySecret(0)
+                            + (identity().recoveryEpoch() > 0 ? ", and those that add a number to this name," : "")
+                            + (formed.isEmpty() ? "" : " and the nodes' PVCs and pods")
+                            + " to start again without the old groups"));
         }
         return Optional.empty();
-    }
-
-    private String howToStartAgain() {
-        return "delete the Secret " + observed.names().identitySecret(0)
-                + (identity().recoveryEpoch() > 0 ? ", and those that add a number to this name," : "")
-                + (observed.nodes().stream().anyMatch(NodeObservation::isFormed) ? " and the nodes' PVCs and pods" : "")
-                + " to start again without the old groups";
     }
 
     /**
@@ -302,11 +300,12 @@ public final class ClusterPlan {
                 .filter(recovery::isGone)
                 .map(peer -> ClusterNames.nodeId(peer.peerId()))
                 .toList();
-        if (peers == 1 && gone.size() == 1) {
+        if (gone.size() == peers) {
             return Optional.of(new Refuse(
                     MAJORITY_LOST,
-                    "the volume of the only voting node, " + gone.getFirst() + ", is lost: restore it, or "
-                            + howToStartAgain()));
+                    "the volumes of all known voting nodes are lost (" + String.join(", ", gone)
+                            + "): restore them, or back up the volume of a remaining node, which may be incomplete"
+                            + " (docs/backup.md, From a stopped volume)"));
         }
         if (peers - gone.size() < peers / 2 + 1) {
             return Optional.of(new Refuse(
