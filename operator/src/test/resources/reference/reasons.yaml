@@ -93,7 +93,7 @@
       - Restore a volume. To start again without the old groups, delete the identity Secrets, and anything else that the message names.
     MajorityLost:
       - A majority of the volumes is lost.
-      - Restore them, or use a [forced recovery](../recovery.md#forced-recovery). If no voting GM node is left, [back up another one's volume](../backup.md#from-a-stopped-volume) instead. Scaling can't repair this.
+      - Restore them, or use a [forced recovery](../recovery.md#forced-recovery). If no voting GM node is left, first [back up another one's volume](../backup.md#from-a-stopped-volume), and then restore the lost volumes or that backup. Scaling can't repair this.
     RecoveryRefused:
       - A forced recovery would be unsafe. Either the chosen GM node does not answer, or other volumes may still exist.
       - Follow the message, and see [If the command refuses](../recovery.md#if-the-command-refuses).

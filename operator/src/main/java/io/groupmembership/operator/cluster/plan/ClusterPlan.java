@@ -301,11 +301,12 @@ public final class ClusterPlan {
                 .map(peer -> ClusterNames.nodeId(peer.peerId()))
                 .toList();
         if (gone.size() == peers) {
-            return Optional.of(new Refuse(
-                    MAJORITY_LOST,
-                    "the volumes of all known voting nodes are lost (" + String.join(", ", gone)
-                            + "): restore them, or back up the volume of a remaining node, which may be incomplete"
-                            + " (docs/backup.md, From a stopped volume)"));
+            return Optional.of(
+                    new Refuse(
+                            MAJORITY_LOST,
+                            "the volumes of all known voting nodes are lost (" + String.join(", ", gone)
+                                    + "): first back up the volume of a remaining node, which may be incomplete"
+                                    + " (docs/backup.md, From a stopped volume); then restore the lost volumes, or that backup"));
         }
         if (peers - gone.size() < peers / 2 + 1) {
             return Optional.of(new Refuse(

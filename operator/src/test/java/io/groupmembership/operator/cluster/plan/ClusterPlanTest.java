@@ -317,7 +317,7 @@ class ClusterPlanTest {
                             .outsider("1b", "follower", "0a")
                             .next(),
                     "MajorityLost",
-                    "(demo-0): restore them, or back up the volume of a remaining node");
+                    "(demo-0): first back up the volume of a remaining node");
         }
 
         @Test
