@@ -60,7 +60,7 @@ class ChangesIT {
         String bearer = namespace
                 .kubectl("create", "token", "default", "--audience=groupmembership.io")
                 .strip();
-        try (OutsideClient nodes = new OutsideClient(OutsidePorts.open(namespace, "demo", "http"), both);
+        try (OutsideClient nodes = OutsideClient.open(namespace, "demo", both, "http");
                 ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor()) {
             var _ = client.scheduleWithFixedDelay(() -> write(nodes, bearer), 0, 1, TimeUnit.SECONDS);
 

@@ -61,8 +61,7 @@ class NamespacesIT {
                 directory.resolve("ca.crt"),
                 platform.kubectl(
                         "get", "configmap", "groupmembership-ca.teams.shared", "-o", "jsonpath={.data.ca\\.crt}"));
-        nodes = new OutsideClient(OutsidePorts.open(platform, "shared", "http"), ca);
-        platform.await("kube-proxy knows the port", () -> nodes.status(nodes.get("/q/health/live")) == 200);
+        nodes = OutsideClient.open(platform, "shared", ca, "http");
         awaitCondition("LimitsApplied", "True Applied");
     }
 

@@ -33,15 +33,25 @@ final class OutsideClient implements AutoCloseable {
     private final SSLContext context;
     private final HttpClient client;
 
-    /** @param ca the file with the CAs that the nodes are known by, which may change */
-    OutsideClient(OutsidePorts ports, Path ca) throws TlsException, GeneralSecurityException {
-        this(ports, context(new TlsFiles(ca, Optional.empty(), Optional.empty())));
-    }
-
     private OutsideClient(OutsidePorts ports, SSLContext context) {
         this.ports = ports;
         this.context = context;
         this.client = httpClient(context);
+    }
+
+    /**
+     * Opens ports to a cluster, and waits until a node answers through them.
+     *
+     * @param ca the file with the CAs that the nodes are known by, which may change
+     * @param ports as the nodes' container calls them; {@code http} must be among them
+     */
+    static OutsideClient open(Namespace namespace, String cluster, Path ca, String... ports)
+            throws TlsException, GeneralSecurityException {
+        OutsideClient nodes = new OutsideClient(
+                OutsidePorts.open(namespace, cluster, ports),
+                context(new TlsFiles(ca, Optional.empty(), Optional.empty())));
+        namespace.await("kube-proxy knows the ports", () -> nodes.status(nodes.get("/q/health/live")) == 200);
+        return nodes;
     }
 
     static HttpClient httpClient(SSLContext context) {

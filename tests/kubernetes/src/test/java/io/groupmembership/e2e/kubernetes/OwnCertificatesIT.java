@@ -58,9 +58,7 @@ class OwnCertificatesIT {
             namespace.apply(Manifests.deployment("shop", "payments", 2));
             namespace.awaitMembers("payments", 2);
 
-            try (OutsideClient nodes =
-                    new OutsideClient(OutsidePorts.open(namespace, "demo", "http"), certificates.resolve("ca.crt"))) {
-                namespace.await("kube-proxy knows the port", () -> nodes.status(nodes.get("/q/health/live")) == 200);
+            try (OutsideClient nodes = OutsideClient.open(namespace, "demo", certificates.resolve("ca.crt"), "http")) {
                 namespace.await("the certificate is ours", () -> serves(nodes, certificates));
                 workstation.gm("certs", "renew", "node-1", "--directory", certificates.toString());
                 assertThat(serves(nodes, certificates)).isFalse();

@@ -79,8 +79,7 @@ final class SecureCluster implements AutoCloseable {
                 () -> !elsewhere.pods("app", "plain").isEmpty());
         stranger = elsewhere.pods("app", "plain").getFirst();
         writeAuthorities();
-        nodes = new OutsideClient(OutsidePorts.open(namespace, "demo", "http", "admin"), authorities);
-        namespace.await("kube-proxy knows the ports", () -> nodes.status(nodes.get("/q/health/live")) == 200);
+        nodes = OutsideClient.open(namespace, "demo", authorities, "http", "admin");
     }
 
     /** Of the first of the pods. */
