@@ -1,6 +1,7 @@
 package io.groupmembership.cli.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
@@ -9,6 +10,7 @@ import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.api.RaftState;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class NodesFormCommandTest {
@@ -17,8 +19,16 @@ final class NodesFormCommandTest {
 
     /** One that leads as soon as it is formed. */
     private static CannedServer node(String clusterId, String role) {
+        return node(clusterId, role, 1);
+    }
+
+    /** @param firstAnswered it answers nothing until this request arrives, counted from 1 */
+    private static CannedServer node(String clusterId, String role, int firstAnswered) {
         AtomicBoolean formed = new AtomicBoolean();
+        AtomicInteger requests = new AtomicInteger();
         return new CannedServer(exchange -> {
+            requests.incrementAndGet();
+            await().until(() -> requests.get() >= firstAnswered);
             if (exchange.getRequestMethod().equals("POST")) {
                 formed.set(true);
             }
@@ -43,6 +53,28 @@ final class NodesFormCommandTest {
             assertThat(asked.uri()).isEqualTo("/v1/raft/form");
             assertThat(asked.body())
                     .contains("\"peerId\":\"node-1.some-volume\"", "\"clusterName\":\"shop\"", "\"founder\":true");
+        }
+    }
+
+    @Test
+    void aNodeThatIsStillStartingIsFormedOnceItAnswers() {
+        try (CannedServer node = node("", Observation.UNFORMED, 2)) {
+            GmRun run = form(node, "node-1");
+
+            assertThat(run.exitCode()).as(run.err()).isZero();
+            assertThat(run.err().lines()).containsExactly("waiting up to 30 s for a node to answer at " + node.url());
+            assertThat(run.out()).startsWith("node-1 is the first node of cluster shop (");
+        }
+    }
+
+    @Test
+    void aServerThatIsNotAnAdminPortIsRefusedAtOnce() {
+        try (CannedServer other = CannedServer.problem(404, "no such path")) {
+            GmRun run = form(other, "node-1");
+
+            assertThat(run.exitCode()).isNotZero();
+            assertThat(run.err()).doesNotContain("waiting");
+            assertThat(other.seen()).hasSize(1);
         }
     }
 

@@ -92,11 +92,8 @@ class MistakesIT {
 
     private Node startFormed(Map<String, String> environment) throws Exception {
         Node node = start(port, environment);
-        await("the node is formed")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> gm("nodes", "form", "node-1", "--at", "127.0.0.1:" + (port + 40))
-                                .status()
-                        == 0);
+        GmRun formed = gm("nodes", "form", "node-1", "--at", "127.0.0.1:" + (port + 40));
+        assertThat(formed.status()).as("%s", formed).isZero();
         awaitReady();
         return node;
     }

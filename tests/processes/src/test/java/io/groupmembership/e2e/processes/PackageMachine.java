@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * A machine with the Debian package, at 10.0.0.x on a bridge that leads nowhere else. It has its own network and
  * processes. The package's directories are below one of the test, and shell functions stand in for sudo, chown and
- * systemctl: they run the node with the package's settings, and restart it as its unit does.
+ * systemctl: they run the node with the package's settings, and restart it as its unit does. Like systemd, they
+ * return before the node listens.
  */
 final class PackageMachine {
     private static final AtomicInteger CABLES = new AtomicInteger();
@@ -36,11 +37,6 @@ final class PackageMachine {
               if [ "$1" = stop ] || [ "$1 $2" = "enable groupmembership-node" ]; then return 0; fi
               service_loop </dev/null >>"$root/node.log" 2>&1 &
               loop=$!
-              # a person does not type the next command before the node listens
-              until curl --noproxy '*' -fo /dev/null 127.0.0.1:7740/v1/raft 2>/dev/null; do
-                kill -0 "$loop" || { cat "$root/node.log"; return 1; }
-                sleep 0.3
-              done
             }
             """;
 
