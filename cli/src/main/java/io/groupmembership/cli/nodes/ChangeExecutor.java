@@ -67,8 +67,7 @@ final class ChangeExecutor {
     }
 
     /** @throws CliFailure if the change was refused, or not done in time */
-    Outcome run() throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    Outcome run(long deadlineNanos) throws IOException, InterruptedException {
         while (true) {
             Optional<ChangeObserver.Result> seen = observer.observe();
             if (seen.isPresent()) {

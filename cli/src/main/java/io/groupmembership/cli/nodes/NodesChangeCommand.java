@@ -88,6 +88,11 @@ abstract class NodesChangeCommand implements Callable<Integer> {
 
     private int run(NodeHosting hosting, Optional<HostPort> at) throws IOException, InterruptedException {
         AdminApi api = new AdminApi(adminOptions.connector(invocation));
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        if (change == ChangePlan.Change.ADD && hosting instanceof NodeHosting.Remote(List<HostPort> nodes)) {
+            // the first node is restarted with its public address just before the second is added
+            NodeStart.awaitAny(invocation, api, nodes.stream().map(api::url).toList(), timeout);
+        }
         boolean json = output == OutputFormat.json;
         ChangeExecutor run = new ChangeExecutor(
                 api, change, nodeId, hosting, new ChangeObserver(api, hosting, nodeId, at), timeout, step -> {
@@ -96,7 +101,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
                         invocation.out().flush();
                     }
                 });
-        ChangeExecutor.Outcome outcome = run.run();
+        ChangeExecutor.Outcome outcome = run.run(deadlineNanos);
         invocation.print(json ? Json.pretty(outcome) : outcome.result());
         return ExitCode.OK;
     }

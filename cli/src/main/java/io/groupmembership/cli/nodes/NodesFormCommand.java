@@ -11,6 +11,7 @@ import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -58,7 +59,7 @@ final class NodesFormCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         AdminApi api = new AdminApi(tls.connector(invocation, Optional.empty()));
         URI node = api.url(NodesChangeCommand.address("--at", at));
-        RaftState state = awaitState(api, node);
+        RaftState state = NodeStart.awaitAny(invocation, api, List.of(node), TIMEOUT);
         if (!state.nodeId().equals(nodeId)) {
             throw new CliFailure(ExitCode.CONFLICT, "the node at " + at + " is " + state.nodeId() + ", not " + nodeId);
         }
@@ -77,24 +78,6 @@ final class NodesFormCommand implements Callable<Integer> {
                 new Formed(nodeId, name, clusterId),
                 nodeId + " is the first node of cluster " + name + " (" + clusterId + ")");
         return ExitCode.OK;
-    }
-
-    /** Waits for the node's first answer, because a service manager returns before the node listens. */
-    private RaftState awaitState(AdminApi api, URI node) throws InterruptedException {
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        for (boolean first = true; ; first = false) {
-            try {
-                return api.requiredState(node);
-            } catch (CliFailure e) {
-                if (e.exitCode() != ExitCode.UNAVAILABLE || System.nanoTime() - endNanos >= 0) {
-                    throw e;
-                }
-            }
-            if (first) {
-                invocation.printErr("waiting up to " + TIMEOUT.toSeconds() + " s for a node to answer at " + node);
-            }
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-        }
     }
 
     /** Waits until the node has restarted its server with the new cluster and elected itself. */

@@ -62,7 +62,7 @@ final class NodesFormCommandTest {
             GmRun run = form(node, "node-1");
 
             assertThat(run.exitCode()).as(run.err()).isZero();
-            assertThat(run.err().lines()).containsExactly("waiting up to 30 s for a node to answer at " + node.url());
+            assertThat(run.err().lines()).containsExactly("waiting up to 30s for a node to answer at " + node.url());
             assertThat(run.out()).startsWith("node-1 is the first node of cluster shop (");
         }
     }
