@@ -66,11 +66,7 @@ final class AdminApi {
     }
 
     static CliFailure noAnswer(URI node) {
-        return noAnswer(node.toString());
-    }
-
-    static CliFailure noAnswer(String addresses) {
-        return new CliFailure(ExitCode.UNAVAILABLE, "no node answers at " + addresses + ": is this its admin port?");
+        return new CliFailure(ExitCode.UNAVAILABLE, "no node answers at " + node + ": is this its admin port?");
     }
 
     /** Whether anything accepts connections there, even a process that hangs. */

@@ -21,8 +21,8 @@ final class NodeStart {
     /**
      * Returns the state of the first of these nodes that answers.
      *
-     * @throws CliFailure if none answers in time; or at once if none answers, and one of them for a reason that
-     *     waiting can't mend, such as a wrong certificate
+     * @throws CliFailure if no node answers in time. It is thrown at once if no node answers and one has a lasting
+     *     problem, such as a wrong certificate.
      */
     static RaftState awaitAny(Invocation invocation, AdminApi api, List<URI> nodes, Duration timeout)
             throws InterruptedException {
@@ -37,7 +37,9 @@ final class NodeStart {
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
             state = firstState(api, nodes);
         }
-        return state.orElseThrow(() -> AdminApi.noAnswer(addresses));
+        return state.orElseThrow(() -> new CliFailure(
+                ExitCode.UNAVAILABLE,
+                "no node answers at " + addresses + ": check that the node runs, and that this is its admin port"));
     }
 
     private static Optional<RaftState> firstState(AdminApi api, List<URI> nodes) {

@@ -90,7 +90,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
         AdminApi api = new AdminApi(adminOptions.connector(invocation));
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         if (change == ChangePlan.Change.ADD && hosting instanceof NodeHosting.Remote(List<HostPort> nodes)) {
-            // the first node is restarted with its public address just before the second is added
+            // the user may have just restarted the first node to give it a public address
             NodeStart.awaitAny(invocation, api, nodes.stream().map(api::url).toList(), timeout);
         }
         boolean json = output == OutputFormat.json;

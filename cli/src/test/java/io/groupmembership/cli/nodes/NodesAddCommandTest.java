@@ -37,7 +37,8 @@ final class NodesAddCommandTest {
         assertThat(run.err().lines())
                 .containsExactly(
                         "waiting up to 1s for a node to answer at http://" + closed,
-                        "error: no node answers at http://" + closed + ": is this its admin port?");
+                        "error: no node answers at http://" + closed
+                                + ": check that the node runs, and that this is its admin port");
     }
 
     @Test

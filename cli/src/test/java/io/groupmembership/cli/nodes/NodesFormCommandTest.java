@@ -22,7 +22,7 @@ final class NodesFormCommandTest {
         return node(clusterId, role, 1);
     }
 
-    /** @param firstAnswered it answers nothing until this request arrives, counted from 1 */
+    /** @param firstAnswered the number of the first request that gets an answer, counted from 1 */
     private static CannedServer node(String clusterId, String role, int firstAnswered) {
         AtomicBoolean formed = new AtomicBoolean();
         AtomicInteger requests = new AtomicInteger();

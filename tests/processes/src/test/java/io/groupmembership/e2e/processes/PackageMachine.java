@@ -120,8 +120,16 @@ final class PackageMachine {
 
     /** Types a command that must succeed, and print this; any output will do if it is empty. */
     void type(String command, String output) throws IOException {
-        terminal.type(new ManualCommand(
-                command.replaceAll(" (/etc|/var/lib)/groupmembership", " \"\\$root\"$1/groupmembership"), output));
+        try {
+            terminal.type(new ManualCommand(
+                    command.replaceAll(" (/etc|/var/lib)/groupmembership", " \"\\$root\"$1/groupmembership"), output));
+        } catch (AssertionError e) {
+            Path log = root.resolve("node.log");
+            if (Files.exists(log)) {
+                e.addSuppressed(new AssertionError("the log of this machine's node:\n" + Files.readString(log)));
+            }
+            throw e;
+        }
     }
 
     void type(List<ManualCommand> commands) throws IOException {

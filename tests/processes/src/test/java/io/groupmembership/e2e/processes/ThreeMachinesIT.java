@@ -105,6 +105,8 @@ class ThreeMachinesIT {
         survivor.type("gm kv get early --server 10.0.0.1:7700", "alone");
 
         PackageMachine blocked = emptyNode(bridge, 4);
+        // its start must not use up the time limit below
+        eventually(blocked, "curl --noproxy '*' 127.0.0.1:7740/v1/raft", "node-4");
         blocked.type("iptables -w -A INPUT -p tcp --dport 7710 -j DROP", "");
         fails(
                 survivor,
