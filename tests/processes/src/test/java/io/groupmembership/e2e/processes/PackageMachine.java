@@ -3,6 +3,7 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.e2e.client.StartedResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * systemctl: they run the node with the package's settings, and restart it as its unit does. Like systemd, they
  * return before the node listens.
  */
-final class PackageMachine {
+final class PackageMachine implements StartedResources.Part {
     private static final AtomicInteger CABLES = new AtomicInteger();
     private static final String SHELL = """
             sudo() { "$@"; }
@@ -63,7 +64,7 @@ final class PackageMachine {
         PackageMachine started = new PackageMachine(Files.createTempDirectory(directory, "machine-" + number + "-"));
         started.plugIn(bridge, number);
         started.install();
-        return started;
+        return StartedResources.add(started);
     }
 
     private void plugIn(IsolatedMachine bridge, int number) throws InterruptedException {
@@ -120,16 +121,8 @@ final class PackageMachine {
 
     /** Types a command that must succeed, and print this; any output will do if it is empty. */
     void type(String command, String output) throws IOException {
-        try {
-            terminal.type(new ManualCommand(
-                    command.replaceAll(" (/etc|/var/lib)/groupmembership", " \"\\$root\"$1/groupmembership"), output));
-        } catch (AssertionError e) {
-            Path log = root.resolve("node.log");
-            if (Files.exists(log)) {
-                e.addSuppressed(new AssertionError("the log of this machine's node:\n" + Files.readString(log)));
-            }
-            throw e;
-        }
+        terminal.type(new ManualCommand(
+                command.replaceAll(" (/etc|/var/lib)/groupmembership", " \"\\$root\"$1/groupmembership"), output));
     }
 
     void type(List<ManualCommand> commands) throws IOException {
@@ -142,5 +135,15 @@ final class PackageMachine {
     void destroy() throws InterruptedException {
         run(machine, "ip link delete eth0");
         machine.end();
+    }
+
+    @Override
+    public void end() {
+        machine.end();
+    }
+
+    @Override
+    public String lastWords() {
+        return FileTail.of(root.resolve("node.log"));
     }
 }
