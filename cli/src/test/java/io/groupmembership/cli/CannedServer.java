@@ -100,8 +100,13 @@ public final class CannedServer implements AutoCloseable {
         return value == null ? "" : value;
     }
 
+    /** Returns the host and the port. */
+    public String address() {
+        return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
     public String url() {
-        return scheme + "://127.0.0.1:" + server.getAddress().getPort();
+        return scheme + "://" + address();
     }
 
     public List<Seen> seen() {

@@ -58,7 +58,7 @@ final class BackupCommandTest {
         all[0] = "backup";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         all[arguments.length + 1] = "--admin";
-        all[arguments.length + 2] = node.url().replace("http://", "");
+        all[arguments.length + 2] = node.address();
         return GmRun.of("", all);
     }
 

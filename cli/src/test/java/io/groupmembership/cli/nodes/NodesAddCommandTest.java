@@ -25,10 +25,6 @@ final class NodesAddCommandTest {
                         .toArray(String[]::new));
     }
 
-    private static String address(CannedServer server) {
-        return server.url().replace("http://", "");
-    }
-
     @Test
     void itWaitsForTheClusterUntilItsTimeLimit() {
         GmRun run = add("1s", closed);
@@ -44,7 +40,7 @@ final class NodesAddCommandTest {
     @Test
     void aServerThatIsNotAnAdminPortIsRefusedAtOnce() {
         try (CannedServer other = CannedServer.problem(404, "no such path")) {
-            GmRun run = add("60s", closed, address(other));
+            GmRun run = add("60s", closed, other.address());
 
             assertThat(run.err()).contains("no such path").doesNotContain("waiting");
             assertThat(other.seen()).hasSize(1);
@@ -56,9 +52,8 @@ final class NodesAddCommandTest {
         RaftState.Peer self = new RaftState.Peer("node-1.a", "127.0.0.1:7710", "127.0.0.1:7720", "127.0.0.1:7750");
         byte[] state = Json.write(RaftState.withoutServer("some-cluster", null, 0, "node-1", self, "follower"));
         try (CannedServer other = CannedServer.problem(404, "no such path");
-                CannedServer follower = new CannedServer(exchange -> CannedServer.send(
-                        exchange, 200, "application/json", new String(state, StandardCharsets.UTF_8)))) {
-            GmRun run = add("1s", closed, address(other), address(follower));
+                CannedServer follower = CannedServer.json(200, new String(state, StandardCharsets.UTF_8))) {
+            GmRun run = add("1s", closed, other.address(), follower.address());
 
             assertThat(run.err()).startsWith("error: not done after 1s, still waiting for a leader");
         }

@@ -39,7 +39,7 @@ final class NodesFormCommandTest {
     }
 
     private static GmRun form(CannedServer node, String nodeId) {
-        return GmRun.of("", "nodes", "form", nodeId, "--at", node.url().replace("http://", ""), "--name", "shop");
+        return GmRun.of("", "nodes", "form", nodeId, "--at", node.address(), "--name", "shop");
     }
 
     @Test
@@ -81,8 +81,7 @@ final class NodesFormCommandTest {
     @Test
     void jsonHasTheIdOfTheNewCluster() {
         try (CannedServer node = node("", Observation.UNFORMED)) {
-            GmRun run =
-                    GmRun.of("", "nodes", "form", "node-1", "--at", node.url().replace("http://", ""), "-o", "json");
+            GmRun run = GmRun.of("", "nodes", "form", "node-1", "--at", node.address(), "-o", "json");
 
             NodesFormCommand.Formed formed =
                     Json.read(run.out().getBytes(StandardCharsets.UTF_8), NodesFormCommand.Formed.class);
