@@ -26,13 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** People and priorities choose the leader. */
 class MoveLeadTest {
     private static final long SECOND = 1_000_000_000;
 
     private final TestCluster cluster = TestCluster.withNodes(3);
-    private final LeadPlanner planner = new LeadPlanner(new ScriptedProber().transfereeCheck());
+    private LeadPlanner planner = new LeadPlanner(new ScriptedProber().transfereeCheck());
     private long nowNanos = -7_000 * SECOND;
 
     private Member leader() {
@@ -198,6 +200,23 @@ class MoveLeadTest {
         }
 
         assertThat(leaders).containsExactly("p1", "p2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"29, false", "30, true"})
+    void aNewRaftLeaderCountsTheTimeThatALeaderIsReadyFromTheElection(int seconds, boolean followsPriorities) {
+        List.of("a", "b", "c", "d").forEach(id -> cluster.in(PAYMENTS, agent(id, 1)));
+        prefer("b", 2);
+        prefer("d", 1);
+        assertThat(plan()).isEmpty();
+        nowNanos += 3_600 * SECOND;
+        planner = new LeadPlanner(new ScriptedProber().transfereeCheck());
+        assertThat(plan()).isEmpty();
+
+        nowNanos += seconds * SECOND;
+        amend("a", new Amendment.GivesUp(leader().leadOrder()));
+
+        assertThat(plan()).isEqualTo(followsPriorities ? Optional.of(to("d", false)) : Optional.empty());
     }
 
     @Test

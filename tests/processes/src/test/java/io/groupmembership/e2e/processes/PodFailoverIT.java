@@ -1,5 +1,6 @@
 package io.groupmembership.e2e.processes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Group;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,14 +90,29 @@ class PodFailoverIT {
         Pod third = pod(trial, "third", 7);
         trial.awaitWriters(first.container.pid(), 1);
         return () -> {
-            // priorities have no effect after a leader that has failed within its first 30 s
-            trial.keepsWorking(Duration.ofSeconds(30), () -> {}).take();
+            // priorities have no effect after a leader that has failed within 30 s of its start or of a Raft election
+            trial.awaitThat("the first pod has led for over 30 s without a Raft election", () -> {
+                List<String> before = loggedElections();
+                trial.keepsWorking(Duration.ofSeconds(32), () -> {}).take();
+                return loggedElections().equals(before);
+            });
             for (Pod next : List.of(second, third, fourth)) {
-                trial.keepsWorking(Duration.ofSeconds(5), () -> {}).take();
                 trial.writers().forEach(ProcessHandle::destroy);
                 trial.awaitWriters(next.container.pid(), 1);
+                trial.keepsWorking(Duration.ofSeconds(5), () -> {}).take();
             }
         };
+    }
+
+    /** Reads the logs, because the test has no credentials for the Raft state. */
+    private static List<String> loggedElections() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String nodeId : cluster.nodeIds()) {
+            lines.addAll(Files.readAllLines(cluster.log(nodeId)));
+        }
+        lines.removeIf(line -> !line.endsWith(" leads"));
+        assertThat(lines).as("the log lines that name a new Raft leader").isNotEmpty();
+        return lines;
     }
 
     private FailoverTrial.Step containerIsKilled(FailoverTrial trial) throws IOException {
