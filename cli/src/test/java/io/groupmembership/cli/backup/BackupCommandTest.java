@@ -13,7 +13,6 @@ import io.groupmembership.protocol.backup.BackupHeader;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,13 +178,12 @@ final class BackupCommandTest {
             }
             CannedServer.send(exchange, 200, "application/octet-stream", BACKUP);
         })) {
-            Path kubectl = FakeKubectl.write(
-                    directory, """
+            Path kubectl = FakeKubectl.write(directory, """
                     if [ "$1 $2" = 'get pod' ]; then echo 'demo-0 groupmembership-node True Running'; exit; fi
                     if [ "$1" = get ]; then printf 'shop plain open .'; exit; fi
                     echo 'Forwarding from AUTHORITY -> 7700'
                     exec sleep 40
-                    """.replace("AUTHORITY", URI.create(node.url()).getAuthority()));
+                    """.replace("AUTHORITY", node.address()));
             Map<String, String> environment = Map.of("GM_KUBECTL", kubectl.toString(), "PATH", System.getenv("PATH"));
 
             GmRun run = GmRun.of(environment, "", "backup", "-", "--kubernetes", "shop/demo");

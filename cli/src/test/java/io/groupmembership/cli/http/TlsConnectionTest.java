@@ -166,7 +166,7 @@ final class TlsConnectionTest {
     @Test
     void aHostWithoutASchemeIsCalledOverTlsIfACaIsGiven() throws Exception {
         try (CannedServer server = server()) {
-            String place = server.url().substring("https://".length());
+            String place = server.address();
 
             assertThat(getAt(place, "--ca", ca("own")).out()).isEqualTo(VALUE);
         }

@@ -7,7 +7,6 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.FakeKubectl;
 import io.groupmembership.cli.GmRun;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,7 @@ class CompleteUpgradeCommandTest {
     }
 
     private static GmRun run(CannedServer node) {
-        return run(Map.of(), "--timeout 1s --admin " + URI.create(node.url()).getAuthority());
+        return run(Map.of(), "--timeout 1s --admin " + node.address());
     }
 
     @ParameterizedTest
@@ -55,8 +54,7 @@ class CompleteUpgradeCommandTest {
     @Test
     void onKubernetesItUsesTheAdminPortOfANodeThatAnswers(@TempDir Path directory) throws IOException {
         try (CannedServer node = CannedServer.json(200, RAISED)) {
-            Path kubectl = FakeKubectl.write(
-                    directory, """
+            Path kubectl = FakeKubectl.write(directory, """
                     case "$*" in
                     "get groupmembershipcluster/demo -n shop -o json")
                         echo '{"metadata":{"namespace":"shop","name":"demo"},"spec":{"security":{"transport":"plain"}},
@@ -65,7 +63,7 @@ class CompleteUpgradeCommandTest {
                         echo 'Forwarding from AUTHORITY -> 7740'; exec sleep 60 ;;
                     *) exit 1 ;;
                     esac
-                    """.replace("AUTHORITY", URI.create(node.url()).getAuthority()));
+                    """.replace("AUTHORITY", node.address()));
 
             GmRun run = run(
                     Map.of("GM_KUBECTL", kubectl.toString(), "PATH", System.getenv("PATH")),
