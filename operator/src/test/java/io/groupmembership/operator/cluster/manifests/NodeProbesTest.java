@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeProbesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"groupmembership/node:0.4.0", "mirror:5000/node:0.4.12-fips", "node:0.4.1@sha256:01ab"})
+    @ValueSource(strings = {"groupmembership/node:0.4.0", "mirror:5000/node:0.5.12-fips", "node:0.6.1@sha256:01ab"})
     void anImageWithAHealthPortIsProbedThere(String image) {
         NodeProbes probes = new NodeProbes(image, List.of(), "HTTPS");
         assertThat(probes.settings()).containsExactly(new EnvVar("GM_HEALTH_PORT", "7760", null));

@@ -46,6 +46,7 @@ class UpgradeSoak {
     private static final String THIRD = "fcad2efe";
     private static final String FOURTH = "e6671448";
     private static final String FIFTH = "940d24bf";
+    private static final String SIXTH = "a54b91c6";
 
     /** Of the store; kept members need the rest. */
     private static final double NEARLY_FULL = 0.98;
@@ -256,6 +257,11 @@ class UpgradeSoak {
     @Test
     void aClusterOfTheFifthReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
         goForwardAndBackWhileLeadAndShardsMove(FIFTH, 8, 1);
+    }
+
+    @Test
+    void aClusterOfTheSixthReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
+        goForwardAndBackWhileLeadAndShardsMove(SIXTH, 8, 1);
     }
 
     /** @param level the highest format level of the release */
