@@ -17,17 +17,19 @@ final class CiRunTest extends FakeRepository {
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(Files.readAllLines(home.resolve("stages")))
-                .containsExactly("test --tools", "docs", "test --lint", "test", "test --slow", "sbom");
+                .containsExactly("test --tools", "docs", "test --lint", "test --unprivileged", "test --slow", "sbom");
         assertThat(run.out()).endsWith("\n18 passed, 0 failed, 0 skipped\n");
     }
 
     @Test
     void theFirstFailedStageEndsTheRun() throws Exception {
-        Run run = runWithFailingStage("test");
+        Run run = runWithFailingStage("test --unprivileged");
 
         assertThat(run.exitCode()).isEqualTo(1);
-        assertThat(Files.readAllLines(home.resolve("stages"))).endsWith("test");
-        assertThat(run.out()).contains("FAILED  ./gm test\n").endsWith("\n13 passed, 2 failed, 1 skipped\n");
+        assertThat(Files.readAllLines(home.resolve("stages"))).endsWith("test --unprivileged");
+        assertThat(run.out())
+                .contains("FAILED  ./gm test --unprivileged\n")
+                .endsWith("\n13 passed, 2 failed, 1 skipped\n");
     }
 
     private Run runWithFailingStage(String stage) throws IOException, InterruptedException {

@@ -42,6 +42,7 @@ abstract class FakeRepository {
             "uname",
             "wc",
             "xargs");
+    static final String ALL_PASS = "Tests run: 3, Failures: 0, Errors: 0, Skipped: 0";
     static final String TOOLS_TABLE = "tests/support/src/main/resources/tools.txt";
     static final String CLI_JAR = "cli/target/groupmembership-cli.jar";
     static final String BENCH_JAR = "cli/bench/target/groupmembership-bench.jar";
@@ -145,6 +146,37 @@ abstract class FakeRepository {
                 + "echo \"$@\" >>" + home + "/mvn.log\n"
                 + "mkdir -p cli/target cli/bench/target sidecar/target node/target/quarkus-app\n"
                 + "touch " + CLI_JAR + " " + BENCH_JAR + " " + AGENT_JAR + " " + NODE_JAR + "\n" + then;
+    }
+
+    void testClass(String module, String name, String source) throws IOException {
+        Path classes = Files.createDirectories(home.resolve(module).resolve("src/test/java/io"));
+        Files.writeString(classes.resolve(name + ".java"), source + "class " + name + " {}\n");
+    }
+
+    /** Prints this summary, and writes an empty report for each class. It sleeps because files have coarse timestamps. */
+    static String reports(String counts) {
+        return """
+                sleep 0.03
+                mkdir -p cli/target/surefire-reports
+                printf 'io.groupmembership.cli.SlowTest\\t2000\\t1000\\n' >cli/target/class-times
+                echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in io.UnitTest'
+                echo '[INFO] %s'
+                for class in $(find . -name '*.java' | grep -o 'io/[A-Za-z]*'); do
+                  touch cli/target/surefire-reports/TEST-io.${class#io/}.xml
+                done
+                """.formatted(counts);
+    }
+
+    /** Runs {@code gm test --unprivileged} on one class, with the machine's tools and a Maven that runs this script. */
+    Run testUnprivileged(String script) throws IOException, InterruptedException {
+        testClass("cli", "UnitTest", "");
+        Path maven = Files.createDirectories(directory.resolve("maven/bin")).resolve("mvn");
+        program(maven, """
+                case "$*" in *-v) echo 'Apache Maven 3.9.9'; echo "Maven home: ${0%/bin/mvn}"; exit 0;; esac
+                """ + script);
+        environment.put("GM_MAVEN", maven.toString());
+        environment.put("PATH", "/usr/bin:/bin:" + bin);
+        return gm("test", "--unprivileged");
     }
 
     /** Provides sudo, and an apt-get that runs this script instead of installing. */

@@ -148,6 +148,10 @@ final class LauncherTest extends FakeRepository {
 
     @Test
     void theHintForAMissingPackageNamesTheCommandThatNeedsIt() throws Exception {
+        // without a running engine, the answer depends on the user
+        program(bin.resolve("timeout"), "shift; exec \"$@\"");
+        program(bin.resolve("docker"), "exit 0");
+
         assertThat(gm("soak", "kubernetes").err()).contains("sudo apt install", "gcc musl-tools", "./gm soak", "--yes");
     }
 

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code gm test}, {@code gm soak} and {@code gm simulate} select what to run, and report the result. */
 final class TestCommandTest extends FakeRepository {
-    private static final String ALL_PASS = "Tests run: 3, Failures: 0, Errors: 0, Skipped: 0";
-
     @BeforeEach
     void addAUnitTest() throws IOException {
         testClass("cli", "UnitTest", "");
@@ -87,11 +85,6 @@ final class TestCommandTest extends FakeRepository {
 
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.out().lines()).contains("1 passed, 1 failed, 0 skipped");
-    }
-
-    private void testClass(String module, String name, String source) throws IOException {
-        Path classes = Files.createDirectories(home.resolve(module).resolve("src/test/java/io"));
-        Files.writeString(classes.resolve(name + ".java"), source + "class " + name + " {}\n");
     }
 
     private String lastBuild(String... arguments) throws IOException, InterruptedException {
@@ -300,22 +293,17 @@ final class TestCommandTest extends FakeRepository {
     }
 
     @Test
+    void ciLeavesTheLintersToTheirOwnStage() throws Exception {
+        environment.put("CI", "true");
+        testClass("node", "StyleIT", tag("lint"));
+
+        assertThat(lastBuild("test")).contains("-Dspotless.check.skip", "-Dcompiler.checks=", "-Djapicmp.skip");
+        assertThat(lastBuild("test", "--lint")).doesNotContain("-Dspotless", "-Dcompiler", "-Djapicmp");
+    }
+
+    @Test
     void anUnknownOptionOfTestIsWrongUsage() throws Exception {
         assertThat(gm("test", "--quick").exitCode()).isEqualTo(2);
         assertThat(gm("test", "--rest", "--fast").exitCode()).isEqualTo(2);
-    }
-
-    /** Prints this summary, and writes an empty report for each class. It sleeps because files have coarse timestamps. */
-    private static String reports(String counts) {
-        return """
-                sleep 0.03
-                mkdir -p cli/target/surefire-reports
-                printf 'io.groupmembership.cli.SlowTest\\t2000\\t1000\\n' >cli/target/class-times
-                echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in io.UnitTest'
-                echo '[INFO] %s'
-                for class in $(find . -name '*.java' | grep -o 'io/[A-Za-z]*'); do
-                  touch cli/target/surefire-reports/TEST-io.${class#io/}.xml
-                done
-                """.formatted(counts);
     }
 }
