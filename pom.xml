@@ -105,7 +105,8 @@
     <test.half-the-cores>1</test.half-the-cores>
     <!-- how many processes run a module's tests: more if they wait more than they compute -->
     <test.forks>1</test.forks>
-    <test.jvm.arguments>-XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xshare:auto ${test.jvm.speed}</test.jvm.arguments>
+    <!-- the tests use Maven's temporary directory, so that gm test can give them one that it deletes -->
+    <test.jvm.arguments>"-Djava.io.tmpdir=${java.io.tmpdir}" -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Xshare:auto ${test.jvm.speed}</test.jvm.arguments>
     <!-- The second compiler takes a third of the processor time, and the tests end before it pays off. Without the limits for
          classes and compiled code, each would cause full collections, which stop a test's nodes for seconds on a busy machine. -->
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:NewSize=256m -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=100 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.speed>
