@@ -1,6 +1,8 @@
 package io.groupmembership.node.access;
 
+import io.groupmembership.node.access.PodSource.PodAddresses;
 import io.groupmembership.node.access.PodSource.PodIdentity;
+import io.groupmembership.node.access.PodSource.PodLookup;
 import io.groupmembership.protocol.PodRun;
 import java.net.InetAddress;
 import java.util.Map;
@@ -70,13 +72,32 @@ public final class PodSelfAccess {
 
     /** Returns why a pod may not join with this host in an address, or empty if the host is its own. */
     public static Optional<String> addressProblem(String field, String host, Set<InetAddress> podAddresses) {
+        return ipAddress(host).filter(podAddresses::contains).isPresent()
+                ? Optional.empty()
+                : Optional.of(field + " must be an IP address of the pod itself");
+    }
+
+    /**
+     * Whether a host may be an address of the pod that the kubelet has not reported yet. A new pod's status has no
+     * address, and after a restart of its machine it has the former one. So the host may be right if the pod has an
+     * injected sidecar, which gets its address from the kubelet, or if the request comes from there.
+     *
+     * @param caller the address from which the request comes
+     */
+    public static boolean mayBeUnreported(String host, String caller, PodLookup.Found found) {
+        Optional<InetAddress> address = ipAddress(host);
+        PodAddresses reported = found.addresses();
+        return address.isPresent()
+                && !reported.areFinal()
+                && (reported.ips().isEmpty() || found.pod().injected() || address.equals(ipAddress(caller)));
+    }
+
+    /** Returns empty for a host name, which may resolve differently later. */
+    private static Optional<InetAddress> ipAddress(String host) {
         try {
-            if (podAddresses.contains(InetAddress.ofLiteral(host))) {
-                return Optional.empty();
-            }
+            return Optional.of(InetAddress.ofLiteral(host));
         } catch (IllegalArgumentException e) {
-            // a host name is refused: it may resolve differently later
+            return Optional.empty();
         }
-        return Optional.of(field + " must be an IP address of the pod itself");
     }
 }

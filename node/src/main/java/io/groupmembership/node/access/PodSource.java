@@ -20,8 +20,7 @@ public interface PodSource {
 
     /** The result of a lookup. */
     sealed interface PodLookup {
-        /** @param ips the addresses at which the pod is reached, also on the host's network */
-        record Found(ObservedPod pod, Set<InetAddress> ips) implements PodLookup {}
+        record Found(ObservedPod pod, PodAddresses addresses) implements PodLookup {}
 
         /** There is no such pod. */
         record NotFound() implements PodLookup {}
@@ -32,6 +31,14 @@ public interface PodSource {
         /** The API server did not answer. */
         record Unavailable(String reason) implements PodLookup {}
     }
+
+    /**
+     * The addresses at which a pod is reached, also on the host's network.
+     *
+     * @param ips as the kubelet has last reported them
+     * @param areFinal whether the pod has ended, so that the kubelet will report no others
+     */
+    record PodAddresses(Set<InetAddress> ips, boolean areFinal) {}
 
     CompletableFuture<PodLookup> lookUp(String namespace, String name);
 

@@ -27,10 +27,13 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pod is a member while its application runs; an API server says so, over HTTPS. */
 @QuarkusTest
@@ -68,6 +71,45 @@ class PodRunApiTest {
         assertThat(member().spec().metadata()).containsEntry("groupmembership.io/run", "app=first");
         assertThat(join(agent).statusCode(200).extract().jsonPath().getLong("incarnation"))
                 .isEqualTo(incarnation);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[]", "[{ip: 10.9.9.9}]"})
+    void aSidecarWhoseAddressIsNotReportedYetMustRetry(String reported) {
+        put(podWithAddresses(reported));
+        join(agent)
+                .statusCode(425)
+                .header("Retry-After", "1")
+                .body("detail", equalTo("Kubernetes does not list 10.1.2.3 as an address of the pod yet"));
+        Optional<Member> found = replica.read(state -> state.member(new GroupKey("shop", "payments"), pod));
+        assertThat(found).isEmpty();
+
+        kubernetesHas(FIRST);
+        join(agent).statusCode(201);
+    }
+
+    @Test
+    void aPodsOwnAgentRetriesOnlyIfItsAddressMayStillBeReported() {
+        String injected = "groupmembership.io/injected: 'sidecar:1'";
+        put(podWithAddresses("[]").replace(injected, ""));
+        join(agent).statusCode(425);
+
+        put(podWithAddresses("[{ip: 10.9.9.9}]").replace(injected, ""));
+        join(agent).statusCode(403).body("detail", containsString("must be an IP address of the pod itself"));
+        // the request comes from this address
+        join(agent, "127.0.0.1").statusCode(425);
+    }
+
+    @Test
+    void waitingDoesNotHelpAHostNameOrAPodThatHasEndedOrVanished() {
+        put(podWithAddresses("[]"));
+        join(agent, "shop.example").statusCode(403);
+
+        put(podWithAddresses("[]\n  phase: Failed"));
+        join(agent).statusCode(403);
+
+        put(podWithAddresses("[]").replace("uid: uid-", "uid: later-"));
+        join(agent).statusCode(403);
     }
 
     @Test
@@ -368,9 +410,13 @@ class PodRunApiTest {
     // ---- requests
 
     private ValidatableResponse join(String instance) {
+        return join(instance, "10.1.2.3");
+    }
+
+    private ValidatableResponse join(String instance, String host) {
         return as("x." + pod + ".x")
                 .body("{\"memberId\":\"" + pod
-                        + "\",\"address\":\"10.1.2.3:7118\",\"heartbeat\":\"udp\",\"instance\":\"" + instance
+                        + "\",\"address\":\"" + host + ":7118\",\"heartbeat\":\"udp\",\"instance\":\"" + instance
                         + "\",\"metadata\":{\"kubernetes.io/pod-uid\":\"uid-" + pod + "\"}}")
                 .post(GROUP + "/members")
                 .then();
@@ -420,6 +466,10 @@ class PodRunApiTest {
                 FIRST,
                 "labels: {groupmembership.io/group: payments}, deletionTimestamp: '"
                         + Instant.now().plusSeconds(seconds) + "'");
+    }
+
+    private String podWithAddresses(String reported) {
+        return podJson(FIRST, "labels: {groupmembership.io/group: payments}").replace("[{ip: 10.1.2.3}]", reported);
     }
 
     /** As YAML has it, with single quotes. */

@@ -70,7 +70,7 @@ public final class KubernetesPodSource implements PodSource {
             case 200 ->
                 new PodLookup.Found(
                         PodParser.read(answer.json(), serverTime(answer.date(), Instant.now())),
-                        PodParser.ips(answer.json()));
+                        PodParser.addresses(answer.json()));
             case 404 -> new PodLookup.NotFound();
             case 401, 403 -> required ? unanswered(answer) : new PodLookup.NotAllowed();
             default -> required || answered || !recordSilenceAndCheckTimeout() ? unanswered(answer) : startBackoff();

@@ -3,6 +3,7 @@ package io.groupmembership.node.access.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.membership.pod.ObservedPod;
 import io.groupmembership.membership.pod.ObservedPod.RestartPolicy;
+import io.groupmembership.node.access.PodSource.PodAddresses;
 import io.groupmembership.protocol.PodRun;
 import java.net.InetAddress;
 import java.time.DateTimeException;
@@ -57,7 +58,7 @@ final class PodParser {
                         : status.path("podIPs").findValuesAsText("ip"));
     }
 
-    static Set<InetAddress> ips(JsonNode pod) {
+    static PodAddresses addresses(JsonNode pod) {
         Set<InetAddress> ips = new HashSet<>();
         for (JsonNode one : pod.path("status").path("podIPs")) {
             try {
@@ -66,7 +67,8 @@ final class PodParser {
                 // ignore addresses that can't be parsed
             }
         }
-        return ips;
+        String phase = pod.path("status").path("phase").asText();
+        return new PodAddresses(ips, phase.equals("Succeeded") || phase.equals("Failed"));
     }
 
     /** A container's own policy overrides the pod's, and a rule of any container may restart all of them. */

@@ -2,6 +2,7 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.pod.PodJoinDecision;
 import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.PodSelfAccess;
@@ -10,6 +11,7 @@ import io.groupmembership.node.access.PodSource.PodLookup;
 import io.groupmembership.node.http.auth.AccessAudit;
 import io.groupmembership.node.http.auth.AccessGrant;
 import io.groupmembership.node.http.auth.AccessGuard;
+import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -18,10 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Authorizes a join once its body is known, and checks its addresses. A pod needs no right to join as itself: with its
- * own name, uid and addresses. Otherwise it needs the right to create members, like any other caller.
+ * own name, uid and addresses. Otherwise it needs the right to create members, like any other caller. If only its address is
+ * missing in Kubernetes' data, which may be late, it is told to retry.
  */
 @ApplicationScoped
 class JoinGuard {
@@ -78,49 +83,79 @@ class JoinGuard {
                 .thenCompose(decision -> switch (decision) {
                     case AccessDecision.Allow _ ->
                         joining.lookUp()
-                                .thenCompose(lookup -> checkPodAddresses(http, grant, joiners, addresses(pod, lookup)));
+                                .thenCompose(lookup -> checkPodAddresses(http, grant, joiners, ownPod(pod, lookup)));
                     case AccessDecision.Deny(String reason) -> authorizeByRight(http, grant, reason);
                     case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
                 });
     }
 
-    /** A pod that is gone, or whose name another pod has taken, has no addresses. */
-    private static Set<InetAddress> addresses(PodIdentity pod, PodLookup lookup) {
+    /** Returns empty if the pod is gone, or if another pod has taken its name. */
+    private static Optional<PodLookup.Found> ownPod(PodIdentity pod, PodLookup lookup) {
         return switch (lookup) {
-            case PodLookup.Found found when found.pod().uid().equals(pod.uid()) -> found.ips();
-            case PodLookup.Found _, PodLookup.NotFound _ -> Set.of();
+            case PodLookup.Found found when found.pod().uid().equals(pod.uid()) -> Optional.of(found);
+            case PodLookup.Found _, PodLookup.NotFound _ -> Optional.empty();
             case PodLookup.NotAllowed _, PodLookup.Unavailable _ ->
                 throw Problems.unavailable("the Kubernetes API server did not tell the addresses of pod " + pod.name());
         };
     }
 
     private CompletableFuture<Boolean> checkPodAddresses(
-            RoutingContext http, AccessGrant grant, List<Joiner> joiners, Set<InetAddress> addresses) {
-        Optional<String> foreign = joiners.stream()
-                .flatMap(joiner -> addressProblem(joiner, addresses).stream())
-                .findFirst();
-        if (foreign.isPresent()) {
-            return authorizeByRight(http, grant, foreign.get());
+            RoutingContext http, AccessGrant grant, List<Joiner> joiners, Optional<PodLookup.Found> pod) {
+        Set<InetAddress> reported = pod.map(found -> found.addresses().ips()).orElse(Set.of());
+        List<AnnouncedHost> unknown = joiners.stream()
+                .flatMap(AnnouncedHost::of)
+                .filter(host -> host.problem(reported).isPresent())
+                .toList();
+        if (unknown.isEmpty()) {
+            audit.logAllowed(http, grant.caller(), grant.wanted(), "the pod itself");
+            return CompletableFuture.completedFuture(true);
         }
-        audit.logAllowed(http, grant.caller(), grant.wanted(), "the pod itself");
-        return CompletableFuture.completedFuture(true);
+        String caller = audit.remote(http);
+        return unknown.stream()
+                .filter(host -> pod.isEmpty() || !PodSelfAccess.mayBeUnreported(host.host, caller, pod.get()))
+                .findFirst()
+                .flatMap(foreign -> foreign.problem(reported))
+                .map(problem -> authorizeByRight(http, grant, problem))
+                .orElseGet(() -> authorizeByRight(
+                        http,
+                        grant,
+                        _ -> Problems.tooEarly(
+                                "Kubernetes does not list " + unknown.getFirst().host + " as an address of the pod yet",
+                                PodJoinDecision.RETRY_SECONDS)));
     }
 
-    private static Optional<String> addressProblem(Joiner joiner, Set<InetAddress> addresses) {
-        return PodSelfAccess.addressProblem(
-                        "address", ProbeNetworkGuard.host(joiner.spec().address()), addresses)
-                .or(() -> PodSelfAccess.addressProblem(
-                        "heartbeatAddress", ProbeNetworkGuard.host(joiner.spec().heartbeatAddress()), addresses));
+    /** The host of an address in a join. */
+    private record AnnouncedHost(String field, String host) {
+        static Stream<AnnouncedHost> of(Joiner joiner) {
+            return Stream.of(
+                    new AnnouncedHost(
+                            "address", ProbeNetworkGuard.host(joiner.spec().address())),
+                    new AnnouncedHost(
+                            "heartbeatAddress",
+                            ProbeNetworkGuard.host(joiner.spec().heartbeatAddress())));
+        }
+
+        Optional<String> problem(Set<InetAddress> podAddresses) {
+            return PodSelfAccess.addressProblem(field, host, podAddresses);
+        }
     }
 
     private CompletableFuture<Boolean> authorizeByRight(RoutingContext http, AccessGrant grant, String notItself) {
+        return authorizeByRight(
+                http,
+                grant,
+                reason -> guard.denyForbidden(http, grant.caller(), grant.wanted(), notItself + "; " + reason));
+    }
+
+    /** @param refusal turns the reason of a denial into the answer */
+    private CompletableFuture<Boolean> authorizeByRight(
+            RoutingContext http, AccessGrant grant, Function<String, ProblemException> refusal) {
         return control.decide(grant.caller(), grant.wanted()).thenApply(decision -> switch (decision) {
             case AccessDecision.Allow(String reason) -> {
                 audit.logAllowed(http, grant.caller(), grant.wanted(), reason);
                 yield true;
             }
-            case AccessDecision.Deny(String reason) ->
-                throw guard.denyForbidden(http, grant.caller(), grant.wanted(), notItself + "; " + reason);
+            case AccessDecision.Deny(String reason) -> throw refusal.apply(reason);
             case AccessDecision.Unknown(String reason) -> throw Problems.unavailable(reason);
         });
     }

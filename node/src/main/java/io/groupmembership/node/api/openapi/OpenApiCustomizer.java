@@ -51,8 +51,8 @@ public final class OpenApiCustomizer implements OASFilter {
             Map.entry("BodyTooLarge", "The body is larger than 4 MiB, or a value larger than 512 KiB"),
             Map.entry(
                     "TooEarly",
-                    "Only for pods. Join: the application is not running yet. Leave: the agent has stopped, but the"
-                            + " application is still running. Nothing was changed"),
+                    "Only for pods. Join: Kubernetes does not report the pod's address or its running application yet."
+                            + " Leave: the agent has stopped, but the application is still running. Nothing was changed"),
             Map.entry("KeyReused", "The Idempotency-Key was used for another request before"),
             Map.entry(
                     "Overloaded",

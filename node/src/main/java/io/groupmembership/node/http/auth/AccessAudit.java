@@ -81,7 +81,7 @@ public class AccessAudit {
     }
 
     /** Returns the client's IP address, even if the client is behind trusted proxies. */
-    String remote(RoutingContext http) {
+    public String remote(RoutingContext http) {
         return proxies.client(peer(http), http.request().headers().getAll("X-Forwarded-For"));
     }
 

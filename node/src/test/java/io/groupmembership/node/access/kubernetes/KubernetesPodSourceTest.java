@@ -45,7 +45,7 @@ class KubernetesPodSourceTest {
 
     @Test
     void aPodHasTheAddressesThatTheServerReports() {
-        assertThat(((PodLookup.Found) look()).ips())
+        assertThat(((PodLookup.Found) look()).addresses().ips())
                 .containsOnly(InetAddress.ofLiteral("10.1.2.3"), InetAddress.ofLiteral("fd00::3"));
     }
 
