@@ -57,6 +57,11 @@ void events_await(int signals, const struct pollfd sockets[2], int64_t until);
 // Copies this program.
 void install(const char *path);
 
+// ---- await.c
+
+// Waits until the sidecar answers at this port on loopback. False if it never does.
+bool await_sidecar(int port);
+
 // ---- event.c
 
 // The member's state, as in an event of /v1/self.

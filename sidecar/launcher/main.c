@@ -56,9 +56,13 @@ static int run(int port, char **command, const struct probe *at_start, const str
 const char *__asan_default_options(void) { return "detect_leaks=0"; }
 
 int main(int count, char **arguments) {
-    if (count == 3 && strcmp(arguments[1], "--install") == 0) {
-        install(arguments[2]);
-        return EXIT_SUCCESS;
+    bool awaits = count >= 3 && strcmp(arguments[count - 2], "--await") == 0 && port_of(arguments[count - 1]) != 0;
+    bool installs = count == (awaits ? 5 : 3) && strcmp(arguments[1], "--install") == 0;
+    if (installs || (awaits && count == 3)) {
+        if (installs) {
+            install(arguments[2]);
+        }
+        return !awaits || await_sidecar(port_of(arguments[count - 1])) ? EXIT_SUCCESS : EXIT_FAILURE;
     }
     struct probe probe;
     if (count >= 5 && strcmp(arguments[1], "--port") == 0 && port_of(arguments[2]) != 0) {
@@ -89,7 +93,8 @@ int main(int count, char **arguments) {
           "       gm-launcher --hook PORT PATH 0 WORD...    run the preStop hook, once for each run\n"
           "       gm-launcher --for-agent FD -- COMMAND   run COMMAND once, for gm join\n"
           "       gm-launcher --supervise FD              say goodbye if that agent is killed\n"
-          "       gm-launcher --install FILE              copy this program\n",
+          "       gm-launcher --install FILE              copy this program; --await may follow\n"
+          "       gm-launcher --await PORT                wait until the sidecar at 127.0.0.1:PORT answers\n",
           stderr);
     return EXIT_USAGE;
 }

@@ -40,11 +40,15 @@
   path: /spec/initContainers/0/env/1
 - op: remove
   path: /spec/initContainers/0/env/1
+- op: remove
+  path: /spec/initContainers/0/env/1
 - op: replace
   path: /spec/initContainers/0/image
   value: docker.io/groupmembership/sidecar:0
 - op: remove
   path: /spec/initContainers/0/imagePullPolicy
+- op: remove
+  path: /spec/initContainers/0/lifecycle
 - op: remove
   path: /spec/initContainers/0/livenessProbe
 - op: remove
@@ -61,8 +65,6 @@
   path: /spec/initContainers/0/resources/requests/memory
 - op: remove
   path: /spec/initContainers/0/securityContext
-- op: remove
-  path: /spec/initContainers/0/startupProbe
 - op: remove
   path: /spec/initContainers/0/terminationMessagePolicy
 - op: remove

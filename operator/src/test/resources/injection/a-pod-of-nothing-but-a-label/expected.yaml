@@ -59,12 +59,21 @@ spec:
       value: $(GM_POD_IP):7118
     - name: GM_WHEN_REPLACED
       value: wait
+    - name: GROUPMEMBERSHIP_INJECTED
+      value: "true"
     - name: GM_CA
       value: /var/run/secrets/groupmembership.io/ca.crt
     - name: GM_TOKEN_FILE
       value: /var/run/secrets/groupmembership.io/token
     image: docker.io/groupmembership/sidecar:1
     imagePullPolicy: Never
+    lifecycle:
+      postStart:
+        exec:
+          command:
+          - /app/gm-launcher
+          - --await
+          - "7117"
     livenessProbe:
       failureThreshold: 6
       httpGet:
@@ -99,13 +108,6 @@ spec:
       runAsUser: 65532
       seccompProfile:
         type: RuntimeDefault
-    startupProbe:
-      failureThreshold: 2147483647
-      httpGet:
-        path: /healthz
-        port: 7118
-      periodSeconds: 1
-      timeoutSeconds: 1
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
     - mountPath: /var/run/secrets/groupmembership.io

@@ -32,6 +32,9 @@
   path: /spec/initContainers/0/env/10/value
   value: $(GM_POD_IP):7218
 - op: replace
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
+  value: "7217"
+- op: replace
   path: /spec/initContainers/0/livenessProbe/httpGet/port
   value: 7218
 - op: replace
@@ -53,9 +56,6 @@
     hostPort: 7217
     name: gm-local
     protocol: TCP
-- op: replace
-  path: /spec/initContainers/0/startupProbe/httpGet/port
-  value: 7218
 - op: add
   path: /spec/hostNetwork
   value: true

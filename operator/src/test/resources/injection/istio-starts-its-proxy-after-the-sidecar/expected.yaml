@@ -1,3 +1,2 @@
-- op: remove
-  path: /spec/initContainers/0/startupProbe
+[]
 

@@ -58,9 +58,13 @@
 - op: remove
   path: /spec/initContainers/0/env/1
 - op: remove
+  path: /spec/initContainers/0/env/1
+- op: remove
   path: /spec/initContainers/0/image
 - op: remove
   path: /spec/initContainers/0/imagePullPolicy
+- op: remove
+  path: /spec/initContainers/0/lifecycle
 - op: remove
   path: /spec/initContainers/0/livenessProbe
 - op: remove
@@ -69,8 +73,6 @@
   path: /spec/initContainers/0/resources
 - op: remove
   path: /spec/initContainers/0/securityContext
-- op: remove
-  path: /spec/initContainers/0/startupProbe
 - op: remove
   path: /spec/initContainers/0/terminationMessagePolicy
 - op: remove

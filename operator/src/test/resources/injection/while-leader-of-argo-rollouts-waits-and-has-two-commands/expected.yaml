@@ -65,37 +65,32 @@
   path: /spec/initContainers/0/env/7/value
   value: $(GM_POD_IP):7118
 - op: add
-  path: /spec/initContainers/0/env/14
+  path: /spec/initContainers/0/env/15
   value:
     name: GM_WHILE_LEADER
     value: "true"
 - op: add
-  path: /spec/initContainers/0/env/15
+  path: /spec/initContainers/0/env/16
   value:
     name: GM_LAUNCHERS
     value: "2"
 - op: add
-  path: /spec/initContainers/0/env/16
+  path: /spec/initContainers/0/env/17
   value:
     name: GM_STOP_GRACE
     value: 30s
-- op: remove
-  path: /spec/initContainers/0/startupProbe
+- op: add
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
+  value: --install
+- op: add
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
+  value: /.groupmembership/gm-launcher
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:
     mountPath: /.groupmembership
     name: groupmembership-launcher
     readOnly: false
-- op: add
-  path: /spec/initContainers/0/lifecycle
-  value:
-    postStart:
-      exec:
-        command:
-        - /app/gm-launcher
-        - --install
-        - /.groupmembership/gm-launcher
 - op: add
   path: /spec/volumes/1
   value:

@@ -37,32 +37,27 @@
   path: /spec/initContainers/0/env/7/value
   value: $(GM_POD_IP):7118
 - op: add
-  path: /spec/initContainers/0/env/14
+  path: /spec/initContainers/0/env/15
   value:
     name: GM_WHILE_LEADER
     value: "true"
 - op: add
-  path: /spec/initContainers/0/env/15
+  path: /spec/initContainers/0/env/16
   value:
     name: GM_LAUNCHERS
     value: "1"
-- op: remove
-  path: /spec/initContainers/0/startupProbe
+- op: add
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
+  value: --install
+- op: add
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
+  value: /.groupmembership/gm-launcher
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:
     mountPath: /.groupmembership
     name: groupmembership-launcher
     readOnly: false
-- op: add
-  path: /spec/initContainers/0/lifecycle
-  value:
-    postStart:
-      exec:
-        command:
-        - /app/gm-launcher
-        - --install
-        - /.groupmembership/gm-launcher
 - op: add
   path: /spec/volumes/0
   value:

@@ -88,37 +88,37 @@
   path: /spec/initContainers/0/env/7/value
   value: $(GM_POD_IP):7118
 - op: add
-  path: /spec/initContainers/0/env/14
+  path: /spec/initContainers/0/env/15
   value:
     name: GM_WHILE_LEADER
     value: "true"
 - op: add
-  path: /spec/initContainers/0/env/15
+  path: /spec/initContainers/0/env/16
   value:
     name: GM_LAUNCHERS
     value: "1"
 - op: add
-  path: /spec/initContainers/0/env/16
+  path: /spec/initContainers/0/env/17
   value:
     name: GM_FORWARD_PROBES
     value: "[{\"container\":\"app\",\"kind\":\"readiness\",\"delay\":0,\"period\":10,\"timeout\":1,\"successes\":1,\"failures\":3}]"
 - op: add
-  path: /spec/initContainers/0/env/17
+  path: /spec/initContainers/0/env/18
   value:
     name: GM_FORWARD_PORT
     value: "7119"
 - op: add
-  path: /spec/initContainers/0/env/18
+  path: /spec/initContainers/0/env/19
   value:
     name: GM_TRIAL
     value: 10s
 - op: add
-  path: /spec/initContainers/0/env/19
+  path: /spec/initContainers/0/env/20
   value:
     name: GM_TRIAL_FILE
     value: /var/run/groupmembership-trial/state
 - op: add
-  path: /spec/initContainers/0/env/20
+  path: /spec/initContainers/0/env/21
   value:
     name: GM_STOP_GRACE
     value: 30s
@@ -128,6 +128,12 @@
 - op: replace
   path: /spec/initContainers/0/imagePullPolicy
   value: IfNotPresent
+- op: replace
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
+  value: --install
+- op: replace
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
+  value: /.groupmembership/gm-launcher
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:
@@ -141,15 +147,6 @@
     name: groupmembership-trial
     readOnly: true
 - op: add
-  path: /spec/initContainers/0/lifecycle
-  value:
-    postStart:
-      exec:
-        command:
-        - /app/gm-launcher
-        - --install
-        - /.groupmembership/gm-launcher
-- op: add
   path: /spec/initContainers/0/readinessProbe
   value:
     failureThreshold: 5
@@ -158,6 +155,15 @@
       port: 7118
     periodSeconds: 2
     timeoutSeconds: 2
+- op: add
+  path: /spec/initContainers/0/startupProbe
+  value:
+    failureThreshold: 2147483647
+    httpGet:
+      path: /healthz
+      port: 7118
+    periodSeconds: 1
+    timeoutSeconds: 1
 - op: add
   path: /spec/volumes/1
   value:

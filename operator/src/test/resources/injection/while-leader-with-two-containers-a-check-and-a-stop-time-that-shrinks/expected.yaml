@@ -79,55 +79,61 @@
   path: /spec/initContainers/0/env/7/value
   value: $(GM_POD_IP):7118
 - op: add
-  path: /spec/initContainers/0/env/14
+  path: /spec/initContainers/0/env/15
   value:
     name: GM_WHILE_LEADER
     value: "true"
 - op: add
-  path: /spec/initContainers/0/env/15
+  path: /spec/initContainers/0/env/16
   value:
     name: GM_LAUNCHERS
     value: "2"
 - op: add
-  path: /spec/initContainers/0/env/16
+  path: /spec/initContainers/0/env/17
   value:
     name: GM_STOP_TIME
     value: 20s
 - op: add
-  path: /spec/initContainers/0/env/17
+  path: /spec/initContainers/0/env/18
   value:
     name: GM_CHECK
     value: https://127.0.0.1:8443/health?of=$$(USER)
 - op: add
-  path: /spec/initContainers/0/env/18
+  path: /spec/initContainers/0/env/19
   value:
     name: GM_CHECK_INTERVAL
     value: 1500ms
 - op: add
-  path: /spec/initContainers/0/env/19
+  path: /spec/initContainers/0/env/20
   value:
     name: GM_CHECK_TIMEOUT
     value: 1s
 - op: add
-  path: /spec/initContainers/0/env/20
+  path: /spec/initContainers/0/env/21
   value:
     name: GM_CHECK_START
     value: 2m
 - op: add
-  path: /spec/initContainers/0/env/21
+  path: /spec/initContainers/0/env/22
   value:
     name: GM_CHECK_FAILURES
     value: "5"
 - op: add
-  path: /spec/initContainers/0/env/22
+  path: /spec/initContainers/0/env/23
   value:
     name: GM_CHECK_HOST
     value: worker.shop.svc
 - op: add
-  path: /spec/initContainers/0/env/23
+  path: /spec/initContainers/0/env/24
   value:
     name: GM_CHECK_CA
     value: /var/run/groupmembership-check/ca.crt
+- op: add
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
+  value: --install
+- op: add
+  path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
+  value: /.groupmembership/gm-launcher
 - op: add
   path: /spec/initContainers/0/volumeMounts/1
   value:
@@ -140,15 +146,6 @@
     mountPath: /.groupmembership
     name: groupmembership-launcher
     readOnly: false
-- op: add
-  path: /spec/initContainers/0/lifecycle
-  value:
-    postStart:
-      exec:
-        command:
-        - /app/gm-launcher
-        - --install
-        - /.groupmembership/gm-launcher
 - op: add
   path: /spec/initContainers/1
   value:

@@ -120,14 +120,20 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         return Optional.empty();
     }
 
-    /** Sets where the agent records its promises. Returns the supervisor, if it has one. */
-    Optional<Supervisor> recordPromises(List<String> arguments) {
-        if (options.isPod() && !options.hasCommand()) {
-            PodPromiseStore record = new PodPromiseStore(
-                    options.identity().metadata().get(PodRun.POD_UID) + path().membership(0), errors);
-            Optional<PromiseRecord> predecessor = record.ofPredecessor();
-            state.update(agent -> agent.leaseRelease().begin(predecessor, record));
+    /** Makes a sidecar record its promises for the next one. */
+    Optional<PodPromiseStore> recordPodPromises() {
+        if (!options.isSidecar()) {
+            return Optional.empty();
         }
+        PodPromiseStore record =
+                new PodPromiseStore(options.identity().metadata().get(PodRun.POD_UID) + path().membership(0), errors);
+        Optional<PromiseRecord> predecessor = record.ofPredecessor();
+        state.update(agent -> agent.leaseRelease().begin(predecessor, record));
+        return Optional.of(record);
+    }
+
+    /** Starts the supervisor, if the agent needs one, and records the promises for it. */
+    Optional<Supervisor> startSupervisor(List<String> arguments) {
         if (!options.hasSupervisor() || !ChildProcesses.tracksAllProcesses()) {
             return Optional.empty();
         }

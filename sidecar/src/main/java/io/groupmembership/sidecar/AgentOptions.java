@@ -31,6 +31,7 @@ record AgentOptions(
         Addresses addresses,
         Api api,
         FenceAction onFence,
+        boolean isInjected,
         boolean waitsWhenReplaced,
         boolean keep,
         Optional<WhileLeaderOptions> whileLeader,

@@ -11,6 +11,7 @@ import io.groupmembership.sidecar.rules.command.CommandController;
 import io.groupmembership.sidecar.rules.command.CommandRun;
 import io.groupmembership.sidecar.rules.output.ExitCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Carries out the instructions of {@link CommandController} on the main thread, until the agent exits. */
@@ -20,13 +21,19 @@ record CommandLoop(
         Optional<Supervisor> supervisor,
         AsyncLineWriter lines,
         ErrorLog errors) {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
     /**
      * Runs until the agent must exit, and returns the exit code.
      *
      * @param membership runs on a thread of its own
      */
     int run(WorkerThread.Step membership) throws InterruptedException {
-        Thread.ofPlatform().name("membership").daemon().stackSize(512 * 1024).start(() -> runMembership(membership));
+        Thread membershipThread = Thread.ofPlatform()
+                .name("membership")
+                .daemon()
+                .stackSize(512 * 1024)
+                .start(() -> runMembership(membership));
         try {
             while (true) {
                 switch (state.await(agent -> agent.commands().next())) {
@@ -34,6 +41,10 @@ record CommandLoop(
                     case CommandController.Instruction.Exit exit -> {
                         if (!state.apply(agent -> agent.leaseRelease().isLeftToSupervisor())) {
                             supervisor.ifPresent(Supervisor::dismiss);
+                        }
+                        if (state.apply(agent -> agent.lifecycle().startsOver())) {
+                            // it closes the heartbeat port, which the next agent needs
+                            membershipThread.join(CLOSE_TIMEOUT);
                         }
                         return exit.code();
                     }

@@ -6,6 +6,7 @@ import io.groupmembership.protocol.clock.ThisMachine;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
+import io.groupmembership.sidecar.command.SignalRelay;
 import io.groupmembership.sidecar.command.Signals;
 import io.groupmembership.sidecar.command.Supervisor;
 import io.groupmembership.sidecar.localapi.ForwardedProbes;
@@ -14,6 +15,7 @@ import io.groupmembership.sidecar.localapi.ProbeApi;
 import io.groupmembership.sidecar.member.AsyncLineWriter;
 import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.member.PodPromiseStore;
 import io.groupmembership.sidecar.member.WorkerThread;
 import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.output.ExitCode;
@@ -24,13 +26,18 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Supplier;
 
 /** {@code gm join}: reads the arguments, runs the agent, and returns its exit code. */
 public final class Main {
+    /** A port is free only once the thread that waited at it has noticed that it is closed. */
+    private static final Duration START_OVER_DELAY = Duration.ofMillis(500);
+
     private Main() {}
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -87,10 +94,15 @@ public final class Main {
             errors.warn(ErrorLog.describe(e));
             return ExitCode.USAGE;
         }
-        NodeList nodes = new NodeList(options.nodes().servers(), transport, new Random());
-        RuleFactory rules = new RuleFactory(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
-        LockedAgentState state = new LockedAgentState(options, rules, lines::print, errors, BootClock.system());
-        AgentFactory factory = new AgentFactory(options, errors, nodes, state);
+        Supplier<AgentFactory> newAgent = () -> {
+            RuleFactory rules = new RuleFactory(ThisMachine.named(environment.get("GM_MACHINE")), new SecureRandom());
+            return new AgentFactory(
+                    options,
+                    errors,
+                    new NodeList(options.nodes().servers(), transport, new Random()),
+                    new LockedAgentState(options, rules, lines::print, errors, BootClock.system()));
+        };
+        AgentFactory factory = newAgent.get();
         if (releasesLease) {
             return factory.releaseLease(System.in, () -> {
                 lines.awaitWritten(AsyncLineWriter.FLUSH_TIMEOUT);
@@ -105,19 +117,35 @@ public final class Main {
             errors.warn(refusal.get());
             return ExitCode.USAGE;
         }
-        Signals.listen(signal -> state.update(agent -> agent.commands().onSignal(signal)));
+        SignalRelay signals = new SignalRelay();
+        Signals.listen(signals::onSignal);
+        int exitCode = runAgent(factory, arguments, signals, lines);
+        while (factory.state().apply(agent -> agent.lifecycle().startsOver())) {
+            Thread.sleep(START_OVER_DELAY);
+            factory = newAgent.get();
+            exitCode = runAgent(factory, arguments, signals, lines);
+        }
+        return exitCode;
+    }
+
+    private static int runAgent(
+            AgentFactory factory, List<String> arguments, SignalRelay signals, AsyncLineWriter lines)
+            throws InterruptedException {
+        LockedAgentState state = factory.state();
+        ErrorLog errors = factory.errors();
+        signals.relayTo(signal -> state.update(agent -> agent.commands().onSignal(signal)));
         Optional<LocalApi> localApi = Optional.empty();
         Optional<ProbeApi> probeApi = Optional.empty();
         Optional<WorkerThread> checker = Optional.empty();
         Optional<ForwardedProbes> forwarded = Optional.empty();
         Optional<WorkerThread> trial = factory.startTrialPoller();
         Optional<WorkerThread> certificateWarning = factory.startCertificateWarning();
-        try {
+        try (PodPromiseStore _ = factory.recordPodPromises().orElse(null)) {
             checker = factory.startHealthCheck();
             localApi = factory.startLocalApi();
             probeApi = factory.startProbeApi();
             forwarded = factory.startForwardedProbes();
-            return new CommandLoop(state, factory.commandSpec(), factory.recordPromises(arguments), lines, errors)
+            return new CommandLoop(state, factory.commandSpec(), factory.startSupervisor(arguments), lines, errors)
                     .run(factory::runMembership);
         } catch (TlsException e) {
             errors.warn("--check-ca: " + ErrorLog.describe(e));

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * checked against the limits of the protocol, so that mistakes are reported before a node is called.
  */
 final class OptionsReader {
+    /** The webhook sets it. It lacks the prefix GM_, because older agents would warn about an unknown variable. */
+    private static final String INJECTED_VARIABLE = "GROUPMEMBERSHIP_INJECTED";
+
     private static final String DEFAULT_SERVERS = "http://127.0.0.1:7701,http://127.0.0.1:7702,http://127.0.0.1:7703";
     private static final int MAX_SERVERS = 32;
 
@@ -190,6 +193,7 @@ final class OptionsReader {
                         passesThrough(),
                         listenAddress("--probe-listen")),
                 onFence(mode.get()),
+                command.isEmpty() && "true".equals(environment.get(INJECTED_VARIABLE)),
                 waitsWhenReplaced(),
                 keep(mode.get()),
                 whileLeader(mode.get()),

@@ -106,6 +106,7 @@ class OptionsReaderTest {
                                 false,
                                 java.util.Optional.of(new HostPort("10.0.0.1", 7118))),
                         FenceAction.NOTIFY,
+                        false,
                         true,
                         false,
                         java.util.Optional.empty(),

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * The API for whatever monitors the agent's process, such as a balancer, or a kubelet, which can't reach a pod's
- * loopback address. It only answers yes or no, because others can reach it too. Its answers promise nothing, so polls
- * delay no handover.
+ * loopback address. Others can reach it too, so it only answers yes or no, and tells the operator why the nodes refuse a
+ * sidecar's join. Its answers promise nothing, so polls delay no handover.
  */
 public final class ProbeApi implements Closeable {
     static final List<String> PATHS = List.of("/healthz", "/readyz", "/serving", "/leader");
@@ -70,7 +70,11 @@ public final class ProbeApi implements Closeable {
         } else if (request.path().equals("/healthz")) {
             response.send(200, "text/plain", "ok\n");
         } else if (memberState != MemberState.MEMBER) {
-            response.refuse(503, "no-member", "the agent is not a member now, but " + memberState.word());
+            Optional<String> refusal = state.apply(agent -> agent.lifecycle().refusal());
+            response.refuse(
+                    503,
+                    refusal.isPresent() ? "join-refused" : "no-member",
+                    refusal.orElse("the agent is not a member now, but " + memberState.word()));
         } else if (request.path().equals("/readyz")) {
             response.send(200, "text/plain", "member\n");
         } else if (request.path().equals("/serving")) {

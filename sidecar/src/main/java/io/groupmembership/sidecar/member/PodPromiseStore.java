@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
 import io.groupmembership.sidecar.rules.output.AgentLog;
 import java.io.File;
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * and outlasts its containers. It is created only for groups that need it. Without it, the next sidecar waits for the
  * whole lease.
  */
-public final class PodPromiseStore implements Consumer<PromiseRecord> {
+public final class PodPromiseStore implements Consumer<PromiseRecord>, AutoCloseable {
     private final File path;
     private final AgentLog log;
 
     /** The open file; null until a record is read or stored. */
     private @Nullable PromiseFile file;
 
-    private boolean isUnusable;
+    private volatile boolean isUnusable;
 
     /**
      * @param podAndMember distinguishes the file from those of other members that share the directory, as pods with
@@ -70,6 +71,15 @@ public final class PodPromiseStore implements Consumer<PromiseRecord> {
                 throw new UncheckedIOException(e);
             }
             giveUp(e);
+        }
+    }
+
+    /** Unlocks the file for the next agent. This one must have ended, so that it promises nothing more. */
+    @Override
+    public void close() {
+        isUnusable = true;
+        if (file != null) {
+            Closeables.closeQuietly(file);
         }
     }
 

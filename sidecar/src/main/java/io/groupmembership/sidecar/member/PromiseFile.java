@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,7 @@ import java.util.UUID;
  * The record of how long an agent's promises last, for the process that outlives it. {@code launcher/supervisor.c} has
  * the layout.
  */
-public final class PromiseFile {
+public final class PromiseFile implements Closeable {
     /** The size of the record. In the supervisor's file, its command follows. */
     public static final int BYTES = 48;
 
@@ -44,7 +45,7 @@ public final class PromiseFile {
                 new PromiseRecord(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
     }
 
-    /** Locks the file until this process ends. Returns false if another running agent has locked it. */
+    /** Locks the file until it is closed. Returns false if another running agent has locked it. */
     boolean lock() throws IOException {
         return file.getChannel().tryLock() != null;
     }
@@ -61,5 +62,10 @@ public final class PromiseFile {
                 .putLong(promise.untilNanos())
                 .putLong(promise.grantedUntilNanos())
                 .array());
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
     }
 }

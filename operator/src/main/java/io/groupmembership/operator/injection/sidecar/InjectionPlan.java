@@ -21,7 +21,6 @@ import java.util.TreeMap;
  * @param podResources the new amounts in the pod's own {@code spec.resources}, by their paths below that
  * @param user the user id of the sidecar; empty if Kubernetes chooses it
  * @param setsSeccomp false on OpenShift, where some constraints refuse every profile, and the others add one
- * @param startupProbe whether the application starts only once the sidecar answers
  * @param nodesAlias the address of the nodes, for a pod without the cluster's DNS
  * @param applicationPort the application's port on the pod's address
  * @param metadata as {@code key=value,key=value}, or empty
@@ -41,7 +40,7 @@ public record InjectionPlan(
         Map<String, Quantity> podResources,
         Optional<Long> user,
         boolean setsSeccomp,
-        boolean startupProbe,
+        SidecarWait sidecarWait,
         PodReadiness readiness,
         SidecarPorts ports,
         Optional<HostAlias> nodesAlias,

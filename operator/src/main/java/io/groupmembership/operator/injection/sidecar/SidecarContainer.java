@@ -5,6 +5,8 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Lifecycle;
+import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
@@ -30,6 +32,8 @@ public final class SidecarContainer {
      */
     private static final int NEVER = Integer.MAX_VALUE;
 
+    private static final String LAUNCHER_IN_IMAGE = "/app/gm-launcher";
+
     private SidecarContainer() {}
 
     public static Container of(InjectionPlan plan) {
@@ -52,7 +56,7 @@ public final class SidecarContainer {
                 .endCapabilities()
                 .withSeccompProfile(plan.setsSeccomp() ? new SeccompProfile(null, "RuntimeDefault") : null)
                 .endSecurityContext();
-        if (plan.startupProbe()) {
+        if (plan.sidecarWait() == SidecarWait.PROBE) {
             // not /readyz: the pod becomes a member only once its application runs, so the two would wait for each
             // other
             container.withStartupProbe(probe(plan, "/healthz", 1, 1, NEVER));
@@ -69,13 +73,40 @@ public final class SidecarContainer {
             container.withResources(plan.resources());
         }
         if (plan.whileLeader().isPresent()) {
-            container.withLifecycle(LauncherInjection.installer()).addToVolumeMounts(LauncherInjection.mount(false));
+            container.addToVolumeMounts(LauncherInjection.mount(false));
         }
         boolean hasTrial = plan.whileLeader().flatMap(WhileLeaderOptions::trial).isPresent();
         if (hasTrial) {
             container.addToVolumeMounts(PodTrial.mount());
         }
-        return container.withReadinessProbe(readinessProbe(plan, hasTrial)).build();
+        return container
+                .withLifecycle(postStartHook(plan))
+                .withReadinessProbe(readinessProbe(plan, hasTrial))
+                .build();
+    }
+
+    /**
+     * Returns the hook that installs the launcher and waits for the sidecar, as far as the pod needs that. The kubelet
+     * starts no other container, and no probe, before it has ended. An init container would cost a second more.
+     */
+    private static @Nullable Lifecycle postStartHook(InjectionPlan plan) {
+        List<String> arguments = new ArrayList<>();
+        if (plan.whileLeader().isPresent()) {
+            arguments.addAll(LauncherInjection.installArguments());
+        }
+        if (plan.sidecarWait() == SidecarWait.HOOK) {
+            arguments.addAll(List.of("--await", Integer.toString(plan.ports().localApi())));
+        }
+        return arguments.isEmpty()
+                ? null
+                : new LifecycleBuilder()
+                        .withNewPostStart()
+                        .withNewExec()
+                        .withCommand(LAUNCHER_IN_IMAGE)
+                        .addAllToCommand(arguments)
+                        .endExec()
+                        .endPostStart()
+                        .build();
     }
 
     private static @Nullable Probe readinessProbe(InjectionPlan plan, boolean hasTrial) {
@@ -108,7 +139,9 @@ public final class SidecarContainer {
                 value("GM_LISTEN", "127.0.0.1:" + plan.ports().localApi()),
                 value("GM_PROBE_LISTEN", "$(GM_POD_IP):" + plan.ports().heartbeat()),
                 // the kubelet would restart an ended sidecar, even in a deleted pod whose successor has the same name
-                value("GM_WHEN_REPLACED", "wait")));
+                value("GM_WHEN_REPLACED", "wait"),
+                // without the prefix GM_, because older sidecars would warn about an unknown variable
+                value("GROUPMEMBERSHIP_INJECTED", "true")));
         variables.addAll(plan.identity().settings());
         if (!plan.metadata().isEmpty()) {
             variables.add(literal("GM_METADATA", plan.metadata()));

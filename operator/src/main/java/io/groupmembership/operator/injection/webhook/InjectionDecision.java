@@ -25,6 +25,7 @@ import io.groupmembership.operator.injection.sidecar.SidecarIdentity;
 import io.groupmembership.operator.injection.sidecar.SidecarPorts;
 import io.groupmembership.operator.injection.sidecar.SidecarResources;
 import io.groupmembership.operator.injection.sidecar.SidecarUser;
+import io.groupmembership.operator.injection.sidecar.SidecarWait;
 import io.groupmembership.operator.injection.whileleader.LauncherInjection;
 import io.groupmembership.operator.injection.whileleader.WhileLeaderOptions;
 import io.groupmembership.operator.injection.whileleader.WhileLeaderValidator;
@@ -137,8 +138,9 @@ public sealed interface InjectionDecision {
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage().name() : template.image();
-        MemberOptions options = MemberOptions.read(
-                pod, LauncherInjection.isCurrent(image, settings.sidecarImage().name()));
+        boolean isCurrent =
+                LauncherInjection.isCurrent(image, settings.sidecarImage().name());
+        MemberOptions options = MemberOptions.read(pod, isCurrent);
         SidecarPorts ports = SidecarPorts.of(pod);
         boolean forwardsProbes = options.whileLeader()
                 .filter(run -> !run.probes().declared().isEmpty())
@@ -169,10 +171,7 @@ public sealed interface InjectionDecision {
                 SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
-                !IstioProxy.isAddedTo(pod, namespace)
-                        && options.whileLeader()
-                                .filter(run -> run.startsOnlyLaunchers(pod))
-                                .isEmpty(),
+                isCurrent ? SidecarWait.HOOK : waitForOlderSidecar(pod, namespace, options),
                 options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
                 nodesAlias(pod, key, known),
@@ -197,6 +196,13 @@ public sealed interface InjectionDecision {
                                                 !run.hooks().declared().isEmpty())
                                                 .stream()))
                         .toList());
+    }
+
+    private static SidecarWait waitForOlderSidecar(Pod pod, PodNamespace namespace, MemberOptions options) {
+        boolean startsOnlyLaunchers = options.whileLeader()
+                .filter(run -> run.startsOnlyLaunchers(pod))
+                .isPresent();
+        return startsOnlyLaunchers || IstioProxy.isAddedTo(pod, namespace) ? SidecarWait.NONE : SidecarWait.PROBE;
     }
 
     /**

@@ -1,8 +1,6 @@
 package io.groupmembership.operator.injection.whileleader;
 
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.Lifecycle;
-import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
@@ -22,7 +20,6 @@ public final class LauncherInjection {
     /** The name of the volume, and of the init container that filled it in earlier releases. */
     public static final String NAME = "groupmembership-launcher";
 
-    private static final String IN_IMAGE = "/app/gm-launcher";
     private static final String DIRECTORY = "/.groupmembership";
     private static final String PATH = DIRECTORY + "/gm-launcher";
 
@@ -38,18 +35,9 @@ public final class LauncherInjection {
                 .anyMatch(words -> words.contains(PATH));
     }
 
-    /**
-     * Returns the sidecar's postStart hook, which copies the launcher into the volume. The kubelet starts no other
-     * container before this hook has ended. An init container would cost a second more.
-     */
-    public static Lifecycle installer() {
-        return new LifecycleBuilder()
-                .withNewPostStart()
-                .withNewExec()
-                .withCommand(IN_IMAGE, "--install", PATH)
-                .endExec()
-                .endPostStart()
-                .build();
+    /** The arguments with which the launcher in the sidecar's image copies itself into the volume. */
+    public static List<String> installArguments() {
+        return List.of("--install", PATH);
     }
 
     /**

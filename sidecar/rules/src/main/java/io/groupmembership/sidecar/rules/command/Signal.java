@@ -18,7 +18,7 @@ public enum Signal {
         this.exitCode = exitCode;
     }
 
-    boolean asksToEnd() {
+    public boolean asksToEnd() {
         return exitCode != 0;
     }
 }

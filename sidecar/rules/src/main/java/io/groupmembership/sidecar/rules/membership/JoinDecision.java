@@ -18,9 +18,9 @@ import java.util.Optional;
  *   <li>409 {@code older-node}, or an unknown field about readiness: not all nodes know checks yet. Keep trying,
  *       because an upgrade may be in progress.
  *   <li>Any other 409: the membership of this instance has ended. Another instance may join.
- *   <li>425: the application next to this agent is not running. Retry the request later.
+ *   <li>425: Kubernetes does not report yet that the application next to this agent runs. Retry the request later.
  *   <li>408, 429 and all 5xx: temporary. Try another node, after the Retry-After if there is one.
- *   <li>All other 4xx: the request is wrong, and retrying it does not help.
+ *   <li>All other 4xx: the request is wrong or not allowed, until somebody changes that.
  * </ol>
  */
 sealed interface JoinDecision {
@@ -45,7 +45,7 @@ sealed interface JoinDecision {
     /** Send a new request as a new instance. */
     record UseNewInstance() implements JoinDecision {}
 
-    /** Give up, with this message for the user. */
+    /** Tell the user this, and give up. Only an injected sidecar keeps trying. */
     record Refused(String message) implements JoinDecision {}
 
     /**

@@ -227,8 +227,11 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
             announced = false;
             return false;
         }
+        if (!(decision instanceof JoinDecision.Refused || decision instanceof JoinDecision.TryAnotherNode)) {
+            lifecycle.forgetRefusal();
+        }
         switch (decision) {
-            case JoinDecision.Refused refused -> lifecycle.end(ExitCode.REFUSED, refused.message());
+            case JoinDecision.Refused refused -> lifecycle.onRefused(refused.message());
             case JoinDecision.UseNewInstance _
             when instance == null ->
                 lifecycle.end(ExitCode.REFUSED, "another instance is the member " + settings.memberName());

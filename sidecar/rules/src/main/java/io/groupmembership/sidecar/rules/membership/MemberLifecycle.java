@@ -43,9 +43,13 @@ import java.util.function.Supplier;
  *       the old one when its lease has run out.
  *   <li>If a stop is requested: leave ({@link LeaveStage}). If a join has no response yet, or must wait: withdraw it.
  * </ol>
+ *
+ * <p>An injected sidecar stops only on request. It retries a refused join, joins again if somebody else has ended its
+ * membership, and {@linkplain #startsOver starts over} in another cluster.
  */
 public final class MemberLifecycle extends AgentContextSupport {
     private static final Duration BACKOFF_BASE = Duration.ofMillis(200);
+    private static final Duration REFUSAL_BACKOFF_BASE = Duration.ofSeconds(1);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
     private static final Duration STABLE_TIME = Duration.ofMinutes(1);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
@@ -83,6 +87,7 @@ public final class MemberLifecycle extends AgentContextSupport {
     private final RequestSlot slot;
     private final Backoff rejoinBackoff;
     private final Backoff verifyBackoff;
+    private final Backoff refusalBackoff;
     private final UnreachableBackoff unreachableBackoff;
     private final RequestRetrier<Step> leadRequests;
 
@@ -100,6 +105,8 @@ public final class MemberLifecycle extends AgentContextSupport {
     private OptionalLong stopNanos = OptionalLong.empty();
     private long watchedSinceNanos;
     private boolean wasIdle = true;
+    private Optional<String> refusal = Optional.empty();
+    private boolean startsOver;
 
     public MemberLifecycle(
             AgentContext context,
@@ -121,6 +128,7 @@ public final class MemberLifecycle extends AgentContextSupport {
         slot = new RequestSlot(timer);
         rejoinBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, factory.random());
         verifyBackoff = new Backoff(BACKOFF_BASE, BACKOFF_MAX, factory.random());
+        refusalBackoff = new Backoff(REFUSAL_BACKOFF_BASE, BACKOFF_MAX, factory.random());
         unreachableBackoff = new UnreachableBackoff(factory.random());
         leadRequests = new RequestRetrier<>(timer, log, factory.random(), this::watchedIncarnation, this::leadRequest);
         joinStage = new JoinStage(context, this, readers, leaseRelease, null, null);
@@ -195,6 +203,16 @@ public final class MemberLifecycle extends AgentContextSupport {
         return end;
     }
 
+    /** Why the nodes have refused the last join, if an injected sidecar keeps trying. */
+    public Optional<String> refusal() {
+        return refusal;
+    }
+
+    /** Whether the lifecycle has ended so that a new agent, which knows no earlier incarnation, can take its place. */
+    public boolean startsOver() {
+        return startsOver;
+    }
+
     /** Whether the results of this stage's actions still count. */
     boolean isIn(Stage one) {
         return stage.equals(one);
@@ -229,11 +247,14 @@ public final class MemberLifecycle extends AgentContextSupport {
         long held = member.snapshot().incarnation();
         long given = membership.incarnation();
         boolean known = watch.isPresent() && given == held;
+        forgetRefusal();
         if (!known && given <= held) {
+            startsOver = settings.isInjected();
             end(
                     ExitCode.REFUSED,
                     "a node gave incarnation " + given + ", but " + held
-                            + " was used before: this is another cluster, so restart the agent");
+                            + " was used before: this is another cluster, so "
+                            + (startsOver ? "the agent starts over" : "restart the agent"));
             return;
         }
         if (!known) {
@@ -295,6 +316,31 @@ public final class MemberLifecycle extends AgentContextSupport {
         if (leaseRelease.onResponse(failure) && isIn(joinStage)) {
             slot.delayNext(Duration.ZERO);
         }
+    }
+
+    void onRefused(String reason) {
+        if (!settings.isInjected()) {
+            end(ExitCode.REFUSED, reason);
+            return;
+        }
+        String message = "the nodes refuse the join, retrying: " + reason;
+        if (refusal.isEmpty()) {
+            log.warn(message);
+        } else {
+            log.warnThrottled(message);
+        }
+        refusal = Optional.of(reason);
+        if (watch.isPresent()) {
+            // only a repeated join was refused, so the member must not miss a handover
+            startWatching();
+        } else {
+            slot.delayNext(refusalBackoff.next());
+        }
+    }
+
+    void forgetRefusal() {
+        refusal = Optional.empty();
+        refusalBackoff.reset();
     }
 
     void onReplacedBy(long successor) {
@@ -421,7 +467,7 @@ public final class MemberLifecycle extends AgentContextSupport {
         onMembershipLost(view, reason);
         if (reason.equals("replaced") && !settings.waitsWhenReplaced()) {
             endAsTakenAway("another instance has replaced it");
-        } else if (reason.equals("left")) {
+        } else if (isFinalLeave(reason)) {
             endAsTakenAway("somebody else ended it");
         } else {
             enter(() -> Optional.of(new LifecycleAction.ProbeApplication()));
@@ -434,13 +480,17 @@ public final class MemberLifecycle extends AgentContextSupport {
     private void onMembershipLost(long view, String reason) {
         boolean wasMember = watch.isPresent();
         stopWatching();
-        if (wasMember && reason.equals("left")) {
+        if (wasMember && isFinalLeave(reason)) {
             shards.onMembershipEnded();
             member.onLeft();
         } else if (wasMember) {
             shards.onMembershipEnded();
             member.onRemoved(view, reason);
         }
+    }
+
+    private boolean isFinalLeave(String reason) {
+        return reason.equals("left") && !settings.isInjected();
     }
 
     private void stopWatching() {

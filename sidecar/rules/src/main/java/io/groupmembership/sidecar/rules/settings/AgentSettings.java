@@ -27,6 +27,14 @@ public interface AgentSettings {
 
     boolean isPod();
 
+    /**
+     * Whether the webhook has added this agent to a pod. No answer of the nodes ends such an agent, because its exit
+     * would make the application unready, and count as a failure of a Job.
+     */
+    default boolean isInjected() {
+        return false;
+    }
+
     /** Whether the user has published an address, at which the application gets requests. */
     default boolean hasAddress() {
         return false;

@@ -1,0 +1,160 @@
+package io.groupmembership.sidecar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.sidecar.FakeNode.Answer;
+import io.groupmembership.sidecar.cluster.HttpCall;
+import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.testing.FreePorts;
+import io.groupmembership.testing.Needs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The application waits for an injected sidecar, and no answer of the nodes ends that sidecar. */
+@Tag("slow")
+@Needs("cc")
+class InjectedSidecarTest extends AgentProcesses {
+    private final int localPort = FreePorts.next();
+    private final int heartbeatPort = FreePorts.next();
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 401, 403, 404, 422})
+    void aRefusedSidecarTellsWhyAndJoinsOnceTheCauseIsGone(int status) throws IOException {
+        node.onJoin(refusal(status)).onJoin(refusal(status));
+        agentInPod(true);
+
+        awaitError("the nodes refuse the join, retrying: not today");
+        assertThat(readiness().type()).endsWith(":join-refused");
+        assertThat(readiness().detail()).isEqualTo("not today");
+
+        node.onJoinAdmit(17, 3);
+        awaitSaid("admitted payments/a incarnation 17");
+        assertThat(readiness().type()).endsWith(":no-member");
+    }
+
+    @Test
+    void aRefusedSidecarStopsOnRequest() throws Exception {
+        node.onJoin(refusal(403)).onLeave(refusal(403));
+        Process sidecar = agentInPod(true);
+        awaitError("not today");
+
+        signal(sidecar, "TERM");
+
+        assertThat(exitCode(sidecar)).isZero();
+    }
+
+    @Test
+    void anAgentThatTheUserHasPutIntoAPodExitsIfItIsRefused() throws Exception {
+        node.onJoin(refusal(403));
+
+        assertThat(exitCode(agentInPod(false))).isEqualTo(1);
+        assertThat(errors()).isEqualTo("gm join: not today\n");
+    }
+
+    @Test
+    void aMemberWhoseRepeatedJoinIsRefusedKeepsWatching() throws IOException {
+        node.onJoinAdmit(17, 3).onJoin(refusal(403));
+        for (int i = 0; i < 3; i++) {
+            node.onWatch(refusal(403));
+        }
+        agentInPod(true);
+        awaitError("the nodes refuse the join");
+
+        confirmed(17, 50, 60_000);
+        node.event("snapshot", 9, FakeNode.view(9, "a", "a", 17));
+
+        awaitSaid("leading payments/a token 17");
+    }
+
+    @Test
+    void aSidecarJoinsAgainIfSomebodyElseHasEndedItsMembership() throws IOException {
+        node.onJoinAdmit(17, 3).onJoinAdmit(18, 5);
+        agentInPod(true);
+
+        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "left"));
+
+        awaitSaid("removed payments/a incarnation 17 view 3 reason left");
+        awaitSaid("admitted payments/a incarnation 18");
+    }
+
+    @Test
+    void aSidecarStartsOverInAnotherCluster() throws Exception {
+        node.onJoinAdmit(17, 3).onJoinAdmit(2, 1).onJoinAdmit(3, 2);
+        Process sidecar = agentInPod(true);
+
+        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+
+        awaitError("this is another cluster, so the agent starts over");
+        awaitSaid("admitted payments/a incarnation 3");
+        confirmed(3, 50, 60_000);
+        awaitSaid("member payments/a incarnation 3");
+        assertThat(self(localPort)).contains("\"incarnation\":3");
+        signal(sidecar, "TERM");
+        assertThat(exitCode(sidecar)).isZero();
+        assertThat(said()).doesNotContain("incarnation 2");
+    }
+
+    @Test
+    void aSidecarThatIsStoppedWhileItStartsOverExits() throws Exception {
+        node.onJoinAdmit(17, 3).onJoinAdmit(2, 1);
+        Process sidecar = agentInPod(true);
+        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+        awaitError("starts over");
+
+        signal(sidecar, "TERM");
+
+        assertThat(exitCode(sidecar)).isZero();
+    }
+
+    @Test
+    void theHookEndsOnlyOnceTheSidecarAnswers() throws Exception {
+        Path installed = directory.resolve("gm-launcher");
+        Process hook = new ProcessBuilder(
+                        launcherProgram, "--install", installed.toString(), "--await", Integer.toString(localPort))
+                .start();
+        try {
+            await().until(() -> Files.isExecutable(installed));
+            await().during(Duration.ofMillis(500)).until(hook::isAlive);
+
+            agentInPod(true);
+
+            assertThat(exitCode(hook)).isZero();
+            assertThat(self(localPort)).contains("\"state\":\"joining\"");
+        } finally {
+            hook.destroyForcibly();
+        }
+    }
+
+    private Process agentInPod(boolean isInjected) throws IOException {
+        prefix = List.of(
+                "env",
+                "GM_POD_UID=" + UUID.randomUUID(),
+                "GM_WHEN_REPLACED=wait",
+                "GROUPMEMBERSHIP_INJECTED=" + (isInjected ? "true" : ""));
+        String heartbeats = "127.0.0.1:" + heartbeatPort;
+        return agent(
+                "--listen", "127.0.0.1:" + localPort, "--heartbeat-address", heartbeats, "--probe-listen", heartbeats);
+    }
+
+    private static Answer refusal(int status) {
+        return Answer.of(status, FakeNode.problem(status, "not today", null, null));
+    }
+
+    private Problem readiness() throws IOException {
+        try (HttpCall call = new HttpCall(new HostPort("127.0.0.1", heartbeatPort))) {
+            call.send(NodeRequest.get("/readyz"), Duration.ofSeconds(10), Duration.ofSeconds(10));
+            return call.problem();
+        }
+    }
+}
