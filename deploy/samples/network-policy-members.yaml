@@ -18,6 +18,13 @@ spec:
       ports:
         - {port: 7118, protocol: UDP}
         - {port: 7118, protocol: TCP}
+    # the operator asks why a join is refused
+    - from:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels: {app.kubernetes.io/name: groupmembership-operator}
+      ports:
+        - {port: 7118, protocol: TCP}
   egress:
     # joining and watching, answers to heartbeats
     - to:

@@ -1,5 +1,5 @@
 # Allows requests for health and metrics from anywhere, and requests to the nodes of all clusters: groups (7700) and
-# Raft configuration (7740).
+# Raft configuration (7740). The operator also asks sidecars why their joins are refused (7118).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -20,6 +20,13 @@ spec:
       ports:
         - {port: 7700, protocol: TCP}
         - {port: 7740, protocol: TCP}
+    - to:
+        - namespaceSelector: {}
+          podSelector:
+            matchExpressions:
+              - {key: groupmembership.io/group, operator: Exists}
+      ports:
+        - {port: 7118, protocol: TCP}
 ---
 # Allows requests from anywhere, because no selector can name the API server. The webhook itself only calls the API
 # server.

@@ -25,6 +25,7 @@ import io.groupmembership.operator.group.queue.WriteScheduler;
 import io.groupmembership.operator.group.slice.ServiceInfo.ServiceKey;
 import io.groupmembership.operator.group.status.GroupObservation.Reachability;
 import io.groupmembership.operator.group.status.GroupStatusTask;
+import io.groupmembership.operator.group.sync.JoinRefusalPoller;
 import io.groupmembership.operator.group.sync.LeaderTransferTask;
 import io.groupmembership.operator.group.sync.MemberHealthPoller;
 import io.groupmembership.operator.group.sync.PolicySyncTask;
@@ -60,7 +61,7 @@ import java.util.function.Supplier;
  * Mirrors the groups of one cluster into Kubernetes while it is open. Changes at the nodes and in Kubernetes mark the
  * affected objects, and a {@link WriteScheduler} checks and writes them. EndpointSlices come first, because traffic
  * depends on them, and among them those of leaders. Then come policies, {@code Group} objects and their statuses,
- * events about leaders and removals, the labels of leaders' pods, shards, who is silent, and trials.
+ * events about leaders and removals, the labels of leaders' pods, shards, who is silent or refused, and trials.
  *
  * <p>Nothing is written before all objects are known. Nothing is concluded from the absence of a member before all
  * groups are known.
@@ -137,6 +138,7 @@ public final class GroupMirror implements AutoCloseable {
         this.removalTask = new RemovalEventTask(cluster, cache, api, events);
         this.leaderEventTask = new LeaderEventTask(cache, api, events);
         this.memberHealth = new MemberHealthPoller(cache, api, this::onStatusChanged);
+        JoinRefusalPoller refusals = new JoinRefusalPoller(AnyNodeClient.transport(http), this::onStatusChanged);
         this.sliceTask = new EndpointSliceTask(
                 cluster, cache, follower, new SliceWriter(kubernetes), metrics, this::onStatusChanged);
         this.statusTask = new GroupStatusTask(
@@ -148,6 +150,7 @@ public final class GroupMirror implements AutoCloseable {
                 shardTask,
                 sliceTask,
                 memberHealth,
+                refusals,
                 new GroupWriter(kubernetes),
                 this::onStatusWritten,
                 metrics,
@@ -174,6 +177,9 @@ public final class GroupMirror implements AutoCloseable {
                 "shards", new WorkQueue<>(new WriteRateLimiter(POLICIES_PER_SECOND), SHARDS), shardTask);
         scheduler
                 .addQueue("silent", new WorkQueue<>(new WriteRateLimiter(1), HEALTH_POLLS), memberHealth)
+                .markChanged(cluster.key());
+        scheduler
+                .addQueue("refusals", new WorkQueue<>(new WriteRateLimiter(1), HEALTH_POLLS), refusals)
                 .markChanged(cluster.key());
         WriteScheduler.Queue<GroupKey> transfers = scheduler.addQueue(
                 "heir",

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  * @param message why, and what to do
  */
 public record NonMemberReason(String reason, String message) {
+    public static final String JOIN_REFUSED = "JoinRefused";
+
     private static final int MAX_MESSAGE_LENGTH = 1_000;
 
     public NonMemberReason {
@@ -24,7 +26,7 @@ public record NonMemberReason(String reason, String message) {
     /**
      * @param cluster the cluster of the group
      * @param wasSilent whether its present run was removed because it did not answer
-     * @param refusal why the nodes refuse any further member of the group, if they do
+     * @param refusal why the nodes refuse it, or any further member of the group, if they do
      */
     public static NonMemberReason of(
             PodInfo pod, ClusterKey cluster, boolean wasSilent, Optional<NonMemberReason> refusal) {
@@ -35,6 +37,11 @@ public record NonMemberReason(String reason, String message) {
                         "NotJoined",
                         "it runs, but has not joined. If that lasts, see "
                                 + (pod.injected() ? logs(pod, MemberPod.SIDECAR_NAME) : describe(pod))));
+    }
+
+    /** @param reason as the nodes have told it to the pod's sidecar */
+    public static NonMemberReason refused(String reason) {
+        return new NonMemberReason(JOIN_REFUSED, "the nodes refuse its join, and its sidecar keeps trying: " + reason);
     }
 
     private static Optional<NonMemberReason> misconfigured(PodInfo pod, ClusterKey cluster) {

@@ -3,6 +3,7 @@ package io.groupmembership.operator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -16,6 +17,7 @@ import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterSpec;
 import io.groupmembership.crds.GroupSpec;
+import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.GroupSpecs;
 import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.evidence.ReadinessReporter;
@@ -26,13 +28,18 @@ import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
 import io.groupmembership.operator.pod.PodInformer;
+import io.groupmembership.protocol.api.Problem;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -111,6 +118,70 @@ final class GroupMirrorTest {
         node.close();
         http.shutdownNow();
         server.close();
+    }
+
+    @Test
+    void theGroupNamesTheRefusalThatASidecarReportsForAsLongAsItLasts() throws IOException {
+        AtomicReference<String> code = new AtomicReference<>("join-refused");
+        HttpServer sidecar = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        sidecar.createContext("/readyz", exchange -> {
+            byte[] problem = ("{\"type\":\"" + Problem.TYPE_PREFIX + code.get()
+                            + "\",\"status\":503,\"detail\":\"the token\\nis invalid\"}")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
+            exchange.sendResponseHeaders(503, problem.length);
+            exchange.getResponseBody().write(problem);
+            exchange.close();
+        });
+        sidecar.start();
+        try {
+            runsWithoutJoining("a", sidecar.getAddress().getPort());
+
+            await().untilAsserted(() -> assertThat(reasonAndMessage())
+                    .isEqualTo("JoinRefused: the group has no members; 1 pod is out; pod a: the nodes refuse its join,"
+                            + " and its sidecar keeps trying: the token is invalid"));
+
+            code.set("no-member");
+            await().untilAsserted(() -> assertThat(reasonAndMessage()).endsWith("1 pod is out"));
+        } finally {
+            sidecar.stop(0);
+        }
+    }
+
+    private String reasonAndMessage() {
+        GroupStatus status = kubernetes
+                .resources(Group.class)
+                .inNamespace("shop")
+                .withName("orders")
+                .get()
+                .getStatus();
+        return status.reason() + ": " + status.message();
+    }
+
+    private void runsWithoutJoining(String pod, int sidecarPort) {
+        String yaml = """
+                apiVersion: v1
+                kind: Pod
+                metadata:
+                  namespace: shop
+                  name: %s
+                  labels: {groupmembership.io/group: orders}
+                  annotations: {groupmembership.io/injected: sidecar, groupmembership.io/cluster: gm}
+                spec:
+                  nodeName: machine
+                  initContainers:
+                    - name: groupmembership
+                      restartPolicy: Always
+                      env: [{name: GM_GROUP, value: orders}]
+                      ports: [{name: %s, containerPort: %d, protocol: UDP}]
+                  containers: [{name: app}]
+                status:
+                  podIP: 127.0.0.1
+                  podIPs: [{ip: 127.0.0.1}]
+                  initContainerStatuses: [{name: groupmembership, started: true, state: {running: {}}}]
+                  containerStatuses: [{name: app, containerID: "containerd://a", state: {running: {}}}]
+                """.formatted(pod, MemberPod.HEARTBEAT_PORT_NAME, sidecarPort);
+        kubernetes.resource(yaml).create();
     }
 
     private void joins(String pod) {

@@ -6,6 +6,7 @@ import io.groupmembership.crds.CurrentGroup;
 import io.groupmembership.crds.GroupState;
 import io.groupmembership.crds.GroupStatus;
 import io.groupmembership.operator.group.follow.GroupSummary;
+import io.groupmembership.operator.pod.NonMemberReason;
 import io.groupmembership.protocol.api.MemberState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -167,6 +168,10 @@ final class GroupHealth {
         if (roster.podsOut() > 0) {
             faults.add(roster.podsOut() + (roster.podsOut() == 1 ? " pod is out" : " pods are out"));
         }
+        roster.out().stream()
+                .filter(pod -> pod.reason().equals(NonMemberReason.JOIN_REFUSED))
+                .findFirst()
+                .ifPresent(pod -> faults.add("pod " + pod.name() + ": " + pod.message()));
         Optional.of(states(roster, true)).filter(text -> !text.isEmpty()).ifPresent(faults::add);
         Conditions.find(status.conditions(), GroupStatus.NETWORK_BLOCKED)
                 .ifPresent(blocked -> faults.add(blocked.getMessage().split("\\. ", 2)[0] + ": see the condition "

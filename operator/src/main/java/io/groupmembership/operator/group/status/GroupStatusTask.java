@@ -21,6 +21,7 @@ import io.groupmembership.operator.group.queue.WriteScheduler;
 import io.groupmembership.operator.group.queue.WriteScheduler.Decision;
 import io.groupmembership.operator.group.queue.WriteScheduler.Outcome;
 import io.groupmembership.operator.group.status.GroupObservation.Reachability;
+import io.groupmembership.operator.group.sync.JoinRefusalPoller;
 import io.groupmembership.operator.group.sync.MemberHealthPoller;
 import io.groupmembership.operator.group.sync.PolicyState;
 import io.groupmembership.operator.group.sync.PolicySyncTask;
@@ -60,6 +61,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
     private final ShardSyncTask shards;
     private final EndpointSliceTask slices;
     private final MemberHealthPoller memberHealth;
+    private final JoinRefusalPoller refusals;
     private final GroupWriter writer;
     private final BiConsumer<GroupObject, GroupStatus> onStatusWritten;
     private final GroupCreationDelay creation;
@@ -77,6 +79,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
             ShardSyncTask shards,
             EndpointSliceTask slices,
             MemberHealthPoller memberHealth,
+            JoinRefusalPoller refusals,
             GroupWriter writer,
             BiConsumer<GroupObject, GroupStatus> onStatusWritten,
             MirrorMetrics metrics,
@@ -89,6 +92,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
         this.shards = shards;
         this.slices = slices;
         this.memberHealth = memberHealth;
+        this.refusals = refusals;
         this.writer = writer;
         this.onStatusWritten = onStatusWritten;
         this.creation = new GroupCreationDelay(cache.pods());
@@ -149,6 +153,14 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                             .orElse(MemberPodSummary.EMPTY),
                     problems);
         });
+        Set<String> out = view.roster().out().stream().map(PodOut::name).collect(Collectors.toSet());
+        refusals.track(
+                key,
+                awaited.stream()
+                        .filter(pod -> pod.injected()
+                                && out.contains(pod.name())
+                                && pod.run().isPresent())
+                        .toList());
         return new GroupObservation(
                 cluster.key(),
                 key,
@@ -164,7 +176,7 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                 object.flatMap(named -> named.service().map(service -> slices.binding(named, service))),
                 object.flatMap(named -> named.leaderService().map(service -> slices.binding(named, service))),
                 object.flatMap(shards::observation),
-                findNetworkBlock(key, awaited, view.roster()),
+                findNetworkBlock(key, awaited, out, view.roster()),
                 List.copyOf(cache.alsoIn(key)),
                 object.isPresent()
                         ? now
@@ -172,8 +184,8 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                 now);
     }
 
-    private Optional<Finding> findNetworkBlock(GroupKey key, List<PodInfo> pods, MemberPodSummary roster) {
-        Set<String> out = roster.out().stream().map(PodOut::name).collect(Collectors.toSet());
+    private Optional<Finding> findNetworkBlock(
+            GroupKey key, List<PodInfo> pods, Set<String> out, MemberPodSummary roster) {
         Set<String> silent = roster.listed().stream()
                 .filter(member -> MemberState.SILENT.words().equals(member.state()))
                 .map(MemberStatus::name)
@@ -233,9 +245,12 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                 shards.observation(object).flatMap(ShardObservation::owned),
                 now);
         groups.forEachMember(key, roster::add);
-        Optional<NonMemberReason> refusal = cluster.refusalOfMembers(object, members);
-        return roster.build(
-                pod -> NonMemberReason.of(pod, cluster.key(), memberHealth.wasRemovedForSilence(pod), refusal));
+        Optional<NonMemberReason> full = cluster.refusalOfMembers(object, members);
+        return roster.build(pod -> NonMemberReason.of(
+                pod,
+                cluster.key(),
+                memberHealth.wasRemovedForSilence(pod),
+                full.or(() -> refusals.refusalOf(key, pod).map(NonMemberReason::refused))));
     }
 
     private void trackUnmirrored(GroupKey key, GroupStatusDecision decision) {
