@@ -244,6 +244,8 @@ class ApiServerOutageIT {
 
     /** Returns its process id. */
     private String pauseApiServer() {
+        String reason = "an operator that can't renew its Lease exits";
+        SystemDeployment.operator().containers().mayExit(1, reason).mayLog("lost the lead", reason);
         String pid = kubernetes
                 .onServer("pgrep", "-f", "kube-apiserver --etcd-servers")
                 .strip();
@@ -278,6 +280,7 @@ class ApiServerOutageIT {
     /** The kubelet starts the container again without the API server. */
     private void restart(String node, String address) {
         String before = pid(node);
+        ContainerCheck.declareExitBy("SIGTERM", Objects.requireNonNull(containers.get(node)));
         kubernetes.onServer("kill", before);
         String ready =
                 "test ! -e /proc/%s && curl -fskm 5 -o /dev/null https://%s:7700/q/health/ready && echo yes; true"

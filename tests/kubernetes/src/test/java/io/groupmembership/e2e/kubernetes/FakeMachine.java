@@ -34,7 +34,8 @@ import org.awaitility.Awaitility;
  * kubelet would.
  */
 final class FakeMachine implements StartedResources.Part {
-    private static final String NAME = "fake";
+    static final String NAME = "fake";
+
     private static final String LEASES = "kube-node-lease";
     private static final Duration RENEWAL = Duration.ofSeconds(5);
 

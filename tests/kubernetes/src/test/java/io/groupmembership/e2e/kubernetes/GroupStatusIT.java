@@ -53,6 +53,8 @@ class GroupStatusIT {
         platform.apply(Manifests.cluster(
                 "main", 1, "allowedNamespaces: {from: Selector, selector: {matchLabels: {status-test: 'yes'}}}"));
         platform.awaitReady("main", 1);
+        team.containers("web-1", "groupmembership")
+                .mayFailLiveness("a test cuts this pod off, also from its kubelet, until the class ends");
         team.apply("""
                 apiVersion: groupmembership.io/v1alpha1
                 kind: Group

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.testcontainers.k3s.K3sContainer;
@@ -44,10 +45,12 @@ final class Kubernetes {
     private final KubernetesClient client;
     private final List<String> kubectl;
 
-    private Kubernetes(Optional<KubernetesContainer> container, Config config) {
+    /** @param exists false once the test has stopped this Kubernetes */
+    private Kubernetes(Optional<KubernetesContainer> container, Config config, BooleanSupplier exists) {
         this.container = container;
         this.client = new KubernetesClientBuilder().withConfig(config).build();
         this.kubectl = kubectlOf(this);
+        ContainerCheck.watch(client, exists);
     }
 
     /** It runs on this machine: in the container, each call would cost five times as much. */
@@ -85,7 +88,7 @@ final class Kubernetes {
         if (existing.isPresent()) {
             System.out.println("Using the Kubernetes of GM_TEST_KUBECONFIG: " + existing.get());
             return new Kubernetes(
-                    Optional.empty(), Config.fromKubeconfig(existing.get().toFile()));
+                    Optional.empty(), Config.fromKubeconfig(existing.get().toFile()), () -> true);
         }
         System.out.println("Starting a Kubernetes in a container; KUBECONFIG is ignored");
         K3sContainer server = newServer();
@@ -127,7 +130,8 @@ final class Kubernetes {
      */
     static Kubernetes install(K3sContainer server, int replicas, Machine... machines) {
         KubernetesContainer started = KubernetesContainer.of(server);
-        Kubernetes kubernetes = new Kubernetes(Optional.of(started), Config.fromKubeconfig(started.kubeconfig()));
+        Kubernetes kubernetes =
+                new Kubernetes(Optional.of(started), Config.fromKubeconfig(started.kubeconfig()), server::isRunning);
         Stream.of(machines).forEach(machine -> kubernetes.kubectl("cordon", machine.name()));
         List<String> install = new ArrayList<>(
                 List.of("env", "GM_KUBE_REPLICAS=" + replicas, CLUSTER, "install", server.getContainerId()));

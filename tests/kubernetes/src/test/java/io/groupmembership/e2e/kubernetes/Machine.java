@@ -108,6 +108,7 @@ final class Machine implements StartedResources.Part {
     }
 
     void kill() {
+        ContainerCheck.declareLossOf(name);
         Kubernetes.docker("kill", containerId());
     }
 

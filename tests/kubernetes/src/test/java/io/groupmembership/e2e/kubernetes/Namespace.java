@@ -260,8 +260,16 @@ final class Namespace implements AutoCloseable {
         signal(pod, container, "SIGKILL");
     }
 
+    /** Sends a signal. For SIGKILL and SIGTERM, it also declares the exit of this run of the container. */
     void signal(String pod, String container, String signal) {
-        kubernetes.onServer("ctr", "-n", "k8s.io", "task", "kill", "-s", signal, containerId(pod, container));
+        String id = containerId(pod, container);
+        ContainerCheck.declareExitBy(signal, id);
+        kubernetes.onServer("ctr", "-n", "k8s.io", "task", "kill", "-s", signal, id);
+    }
+
+    /** @param pods a regular expression for the whole name of a pod */
+    Containers containers(String pods, String container) {
+        return new Containers(name, pods, container);
     }
 
     /** Drops all packets that reach a pod from outside, or ends that. */

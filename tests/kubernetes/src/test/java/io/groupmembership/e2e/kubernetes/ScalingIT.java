@@ -97,6 +97,7 @@ class ScalingIT {
         namespace.kubectl(
                 "patch", "gmc/demo", "--type=merge", "-p", "{\"spec\":{\"storage\":{\"whenScaled\":\"Retain\"}}}");
         scale(5);
+        namespace.containers("demo-[1-4]", "node").mayExit(5, "a node with a retained volume exits after its reset");
         VerifiedJoinLoad stream = joins("retained");
         for (int smaller : List.of(1, 3)) {
             List<String> before = peerIds();

@@ -132,6 +132,9 @@ class StandbyComparisonIT {
     @TestFactory
     List<DynamicTest> theServiceComesBackWithOneCopy() {
         SingletonWorkload.prepare(namespace);
+        namespace
+                .containers("killed-sidecar-.*", "groupmembership")
+                .mayExit(PodRuns.EXIT_SIGKILL, "the application of this row kills its sidecar");
         namespace.apply(Manifests.cluster("demo", 1)).awaitReady("demo", 1);
         return ROWS.stream()
                 .filter(row -> row.name.matches(System.getProperty("gm.rows", ".*")))

@@ -34,6 +34,10 @@ record SystemDeployment(Kubernetes kubernetes, String name, int originalReplicas
         return new SystemDeployment(kubernetes, name, found.getSpec().getReplicas());
     }
 
+    Containers containers() {
+        return new Containers(NAMESPACE, name + "-.*", name.replace("groupmembership-", ""));
+    }
+
     void restore() {
         scale(originalReplicas);
     }

@@ -198,9 +198,10 @@ class WhileLeaderPodsIT {
     @Test
     @Order(2)
     void everythingIsKilled() {
-        failover(
-                "everything killed",
-                pod -> kubernetes.onServer("kill", "-KILL", namespace.pid(pod, SIDECAR), namespace.pid(pod, APP)));
+        failover("everything killed", pod -> {
+            ContainerCheck.declareExitBy("SIGKILL", namespace.containerId(pod, SIDECAR));
+            kubernetes.onServer("kill", "-KILL", namespace.pid(pod, SIDECAR), namespace.pid(pod, APP));
+        });
     }
 
     @Test

@@ -210,6 +210,9 @@ class WorkloadsIT {
         namespace.apply(
                 "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: only-web, labels: {test: 'true'}},"
                         + " spec: {podSelector: {matchLabels: {app: closed}}, ingress: [{ports: [{port: 8080}]}]}}");
+        namespace
+                .containers("closed-.*", "groupmembership")
+                .mayFailLiveness("the test cuts this pod off, also from its kubelet");
         namespace.cutOff(
                 namespace.pods("app", "closed").getFirst().getMetadata().getName(), "app", true);
 
