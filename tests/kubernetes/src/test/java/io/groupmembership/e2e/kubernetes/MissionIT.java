@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.Event;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,26 +15,42 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** The README's steps on Kubernetes, with its own manifests. It uses no tool that K3s's own image lacks. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Needs({"docker-or-cluster", "apt", "musl-or-image", "go-or-image"})
 class MissionIT {
+    private static final int SAMPLE_PODS = 5;
+    private static final int ADDED_PODS = 4;
+    private static final int JOBS = 4;
+
     private final Namespace namespace = new Namespace("mission");
 
-    @AfterEach
+    @BeforeAll
+    void aClusterAndTheSampleDeployment() throws IOException {
+        namespace.apply(findInReadme("(?s)kubectl apply -f - <<EOF\n(.*?)\nEOF"));
+        namespace.awaitReady("demo", 3);
+        Path sample = Kubernetes.HOME.resolve(findInReadme("kubectl apply -f (\\S+\\.yaml)"));
+        namespace.apply(Files.readString(sample).replace("image: busybox:1", "image: APPLICATION_IMAGE"));
+        namespace.awaitMembers("payments", SAMPLE_PODS);
+    }
+
+    @AfterAll
     void close() {
         namespace.close();
     }
 
     @Test
-    void labelledPodsJoinAndNobodyIsFencedWhileTheClusterScalesUpAndDownAndUpAgain() throws IOException {
-        namespace.apply(findInReadme("(?s)kubectl apply -f - <<EOF\n(.*?)\nEOF"));
-        namespace.awaitReady("demo", 3);
-        Path sample = Kubernetes.HOME.resolve(findInReadme("kubectl apply -f (\\S+\\.yaml)"));
-        namespace.apply(Files.readString(sample).replace("image: busybox:1", "image: APPLICATION_IMAGE"));
-        namespace.awaitMembers("payments", 5);
+    @Order(1)
+    void labelledPodsJoinAndNobodyIsFencedWhileTheClusterScalesUpAndDownAndUpAgain() {
         assertThat(namespace.kubectl("get", "groups")).containsPattern("payments +5 ");
         JsonNode before = namespace.view("demo", "payments");
 
@@ -43,6 +60,7 @@ class MissionIT {
         scaleCluster(3);
         assertThat(pvcUids()).as("the retained PVCs").hasSize(5).isEqualTo(pvcs);
         List<String> remainingPeers = peerIds();
+        namespace.containers("demo-[34]", "node").mayExit(5, "a node with a retained volume exits after its reset");
         scaleCluster(5);
 
         assertThat(pvcUids()).isEqualTo(pvcs);
@@ -66,6 +84,56 @@ class MissionIT {
                 .allSatisfy(pod -> assertThat(namespace.kubectl("logs", pod, "-c", "groupmembership"))
                         .contains("member mission/payments/" + pod)
                         .doesNotContain("fenced"));
+    }
+
+    /** A sidecar that starts alone is at its fastest, and can be ahead of what the kubelet has reported. */
+    @Test
+    @Order(2)
+    void podsThatAreAddedOneAtATimeJoinWithoutAWarning() {
+        for (int pods = SAMPLE_PODS + 1; pods <= SAMPLE_PODS + ADDED_PODS; pods++) {
+            namespace.kubectl("scale", "deployment/shop", "--replicas=" + pods);
+            namespace.kubectl("rollout", "status", "deployment/shop", Namespace.TIMEOUT_OPTION);
+            namespace.awaitMembers("payments", pods);
+        }
+
+        assertThat(warningsAbout("shop")).isEmpty();
+    }
+
+    /** Kubernetes counts a restart of the sidecar against such a Job, so a single one fails it. */
+    @Test
+    @Order(3)
+    void jobsThatRunOneAfterAnotherCompleteWithoutAWarning() {
+        for (int i = 1; i <= JOBS; i++) {
+            String job = "report-" + i;
+            namespace.apply(
+                    Manifests.job(job, "reports")
+                            .replace("backoffLimit: 0", "backoffLimit: 1")
+                            .replace("restartPolicy: Never", "restartPolicy: OnFailure")
+                            .replace(
+                                    "sleep 5",
+                                    "until wget -qO- 127.0.0.1:7117/v1/self?wait=member | grep -q 'state.:.member'; do sleep 1; done"));
+            namespace.await(job + " has ended", () -> conditionsOf(job).matches(".*(Complete|Failed).*"));
+
+            assertThat(conditionsOf(job)).as(job).contains("Complete");
+        }
+
+        assertThat(warningsAbout("report")).isEmpty();
+    }
+
+    private String conditionsOf(String job) {
+        return namespace.kubectl("get", "job", job, "-o", "jsonpath={.status.conditions[?(@.status==\"True\")].type}");
+    }
+
+    /** Returns the Warning events about a workload and its pods. */
+    private List<String> warningsAbout(String workload) {
+        List<Event> events = namespace.client().v1().events().inNamespace(namespace.name()).list().getItems().stream()
+                .filter(event -> event.getInvolvedObject().getName().startsWith(workload))
+                .toList();
+        assertThat(events).as("the events of %s", workload).isNotEmpty();
+        return events.stream()
+                .filter(event -> event.getType().equals("Warning"))
+                .map(event -> event.getInvolvedObject().getName() + " " + event.getReason() + ": " + event.getMessage())
+                .toList();
     }
 
     private static String findInReadme(String pattern) throws IOException {
