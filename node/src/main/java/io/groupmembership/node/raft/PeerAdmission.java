@@ -6,6 +6,8 @@ import io.groupmembership.node.identity.RetainedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -43,6 +45,19 @@ final class PeerAdmission {
                 && identity.volume().isPresent()
                 && !configuration.getCurrentPeers().isEmpty()
                 && configuration.getPeer(division.getId()) == null;
+    }
+
+    /**
+     * Whether the newest configuration in the log of an admitted peer leaves it out, even if that is still the joint
+     * one. Ratis closes such a peer at its next election timeout.
+     *
+     * @param caughtUp shows the admission before the marker is deleted
+     */
+    boolean isLeftOut(RaftServer.Division division, boolean caughtUp) {
+        Collection<RaftPeer> peers = division.getRaftConf().getCurrentPeers();
+        return (caughtUp || !joining)
+                && !peers.isEmpty()
+                && peers.stream().noneMatch(peer -> peer.getId().equals(division.getId()));
     }
 
     /**

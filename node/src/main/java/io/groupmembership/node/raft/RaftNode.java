@@ -133,6 +133,7 @@ public final class RaftNode implements Replica {
     private volatile @Nullable ServerParts running;
     private volatile boolean stopping;
     private volatile boolean caughtUp;
+    private volatile boolean obeysShutdownOrder;
     private volatile long startedNanos;
     private volatile List<String> settlingNodes = List.of();
 
@@ -386,10 +387,23 @@ public final class RaftNode implements Replica {
             if (!stopping && running != null) {
                 volume.findMissingFile().ifPresent(RaftNode.this::stopWithoutFiles);
             }
-            if (!stopping) {
+            if (!stopping && cause == null && isRemoved()) {
+                // This is how an ordinary scale-down ends, so it is no error.
+                processExit.exit(
+                        ProcessExit.EXIT_BROKEN,
+                        peerId + " was removed from its cluster, and stops: it can only return as a new peer");
+            } else if (!stopping) {
                 LOG.error("{}; this node is stopping and must be restarted", what, cause);
                 processExit.exit(ProcessExit.EXIT_BROKEN, what + (cause == null ? "" : ": " + rootCause(cause)));
             }
+        }
+
+        /** A peer learns of its removal from its own log, or from the leader's order to shut down. */
+        private boolean isRemoved() {
+            return obeysShutdownOrder
+                    || division()
+                            .filter(own -> admission.isLeftOut(own, caughtUp))
+                            .isPresent();
         }
 
         @Override
@@ -422,7 +436,8 @@ public final class RaftNode implements Replica {
             if (warnedOfRemoval.compareAndSet(false, true)) {
                 LOG.warn("{} was removed from its cluster, and no longer takes part in it", peerId);
             }
-            return caughtUp || identity.volume().isEmpty();
+            obeysShutdownOrder = caughtUp || identity.volume().isEmpty();
+            return obeysShutdownOrder;
         }
 
         @Override

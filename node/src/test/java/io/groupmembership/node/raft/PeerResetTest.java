@@ -96,6 +96,19 @@ class PeerResetTest {
     }
 
     @Test
+    void aPeerThatIsRemovedWhileItRunsExitsWithoutAnError() {
+        Awaitility.await().until(() -> third.status().ready());
+        try (LogLines log = LogLines.of(RaftNode.class.getName())) {
+            changeTo(remaining).join();
+            Awaitility.await().until(() -> !exits.isEmpty());
+
+            assertThat(exits)
+                    .allMatch(line -> line.startsWith(third.self().peerId() + " was removed from its cluster"));
+            assertThat(log.all()).noneMatch(line -> line.contains("must be restarted"));
+        }
+    }
+
+    @Test
     void theOldPeerIsNotAdmittedThroughItsSuccessor() throws Exception {
         removeWhileDownAndRestart().reset(remaining, 0);
         RaftNode successor = start("demo-2");

@@ -81,6 +81,7 @@ class MishapsIT {
         operator.scale(0);
         operator.restore();
         namespace.kubectl("delete", "pod", "-l", "app=web");
+        namespace.containers("demo-[12]", "node").mayExit(5, "a node exits after its removal");
         namespace.kubectl("scale", "gmc/demo", "--replicas=1");
 
         namespace.await("the new leader gets the traffic", () -> {

@@ -57,10 +57,10 @@ class MissionIT {
         scaleCluster(5);
         List<String> pvcs = pvcUids();
         List<String> firstPeers = peerIds();
+        namespace.containers("demo-[34]", "node").mayExit(5, "a node exits after its removal, and after its reset");
         scaleCluster(3);
         assertThat(pvcUids()).as("the retained PVCs").hasSize(5).isEqualTo(pvcs);
         List<String> remainingPeers = peerIds();
-        namespace.containers("demo-[34]", "node").mayExit(5, "a node with a retained volume exits after its reset");
         scaleCluster(5);
 
         assertThat(pvcUids()).isEqualTo(pvcs);

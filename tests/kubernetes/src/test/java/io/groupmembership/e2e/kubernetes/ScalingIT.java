@@ -97,7 +97,7 @@ class ScalingIT {
         namespace.kubectl(
                 "patch", "gmc/demo", "--type=merge", "-p", "{\"spec\":{\"storage\":{\"whenScaled\":\"Retain\"}}}");
         scale(5);
-        namespace.containers("demo-[1-4]", "node").mayExit(5, "a node with a retained volume exits after its reset");
+        namespace.containers("demo-[1-4]", "node").mayExit(5, "a node exits after its removal, and after its reset");
         VerifiedJoinLoad stream = joins("retained");
         for (int smaller : List.of(1, 3)) {
             List<String> before = peerIds();
@@ -138,6 +138,7 @@ class ScalingIT {
     }
 
     private void upAndDown(VerifiedJoinLoad stream) {
+        namespace.containers("demo-[34]", "node").mayExit(5, "a node exits after its removal");
         scale(5);
         namespace.assertRaftConfiguration("demo", 5);
         stream.awaitMore(50);
