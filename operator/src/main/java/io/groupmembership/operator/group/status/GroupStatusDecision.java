@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       are not mirrored, which the object's own cluster reports in the condition {@value #CONFLICT}.
  *   <li>Its status is what the nodes last reported. While the nodes can't be read, the status stays as it is, but
  *       Synced becomes false, Ready is no longer true, and {@link GroupHealth} claims nothing.
- *   <li>If the operator created it and nobody has changed it, it is deleted after being empty for {@link #EXPIRY} if it
- *       has no pods, or if its cluster does not allow the namespace.
+ *   <li>If the operator created it and nobody has changed it, it is deleted once it has no pods: after being empty for
+ *       {@link #EXPIRY}, or at once if its cluster does not allow the namespace. Until then, it tells why they can't join.
  * </ul>
  */
 public sealed interface GroupStatusDecision {
@@ -97,7 +97,9 @@ public sealed interface GroupStatusDecision {
         if (object.hasOldLabel()) {
             return new DropOldLabel(object);
         }
-        if (object.isAutoCreatedAndUnchanged() && observed.namespace() == NamespaceVerdict.NOT_ALLOWED) {
+        if (object.isAutoCreatedAndUnchanged()
+                && observed.namespace() == NamespaceVerdict.NOT_ALLOWED
+                && !observed.hasExpectedPods()) {
             return new Delete(object);
         }
         boolean isKnownEmpty =

@@ -445,6 +445,15 @@ final class GroupStatusDecisionTest {
     }
 
     @Test
+    void anAutomaticObjectStaysToTellItsPodsThatTheirNamespaceIsNoLongerAllowed() {
+        facts.object = of(CLUSTER, true);
+        facts.namespace = NamespaceVerdict.NOT_ALLOWED;
+        facts.awaited = true;
+
+        assertThat(facts.patched().reason()).isEqualTo("NamespaceNotAllowed");
+    }
+
+    @Test
     void eachServiceHasAConditionWhileTheGroupNamesIt() {
         facts.object = of(CLUSTER, false);
         facts.binding = Optional.of(ServiceBoundCondition.refused("ServiceHasSelector", "it has"));
