@@ -11,7 +11,8 @@ bool await_sidecar(int port) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         if (call.socket < 0) {
             poll(NULL, 0, attempt == 0 ? 0 : PAUSE_MILLIS);
-            call_open(&call, port, "GET /healthz");
+            // the kubelet's first probe may follow at once, at another port
+            call_open(&call, port, "GET /healthz?ports=open");
         }
         // the first step sends the request, and the second one reads the answer
         for (int step = 0; step < 2 && call.socket >= 0 && call.status == 0; step++) {

@@ -45,6 +45,7 @@
     httpGet:
       path: /readyz
       port: 7118
+    initialDelaySeconds: 3
     periodSeconds: 5
     timeoutSeconds: 2
 - op: add

@@ -6,8 +6,8 @@
   value:
     failureThreshold: 2147483647
     httpGet:
-      path: /readyz
+      path: /readyz?wait=member
       port: 7118
     periodSeconds: 2
-    timeoutSeconds: 2
+    timeoutSeconds: 30
 

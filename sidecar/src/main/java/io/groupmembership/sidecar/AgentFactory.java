@@ -290,7 +290,9 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
                 MemberHash.of(options.identity().namespace(), options.group(), options.memberId()),
                 BootClock.system(),
                 state);
-        HttpProbes probes = probesComeWithHeartbeats() ? head -> ProbeApi.answer(head, state) : HttpProbes.ELSEWHERE;
+        HttpProbes probes = probesComeWithHeartbeats()
+                ? (head, mayWait) -> ProbeApi.answer(head, mayWait, state)
+                : HttpProbes.ELSEWHERE;
         try (MemberAddresses.AgentSockets place = addresses.new AgentSockets(handler, probes, errors);
                 WorkerThread _ = state.startLeaseTimer()) {
             return runMembership(place, handler);

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.protocol.HostPort;
@@ -11,6 +12,10 @@ import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,9 +136,48 @@ class InjectedSidecarTest extends AgentProcesses {
 
             assertThat(exitCode(hook)).isZero();
             assertThat(self(localPort)).contains("\"state\":\"joining\"");
+            assertThat(readiness().status()).isEqualTo(503);
         } finally {
             hook.destroyForcibly();
         }
+    }
+
+    @Test
+    void theReadinessProbeWaitsForTheJoin() throws IOException {
+        agentInPod(true);
+        await().until(() -> !node.seen("POST").isEmpty());
+        try (Socket probe = waitingProbe()) {
+            probe.setSoTimeout(1_000);
+            assertThatThrownBy(() -> statusLine(probe)).isInstanceOf(SocketTimeoutException.class);
+
+            node.onJoinAdmit(17, 3);
+            awaitSaid("admitted payments/a incarnation 17");
+            confirmed(17, 50, 60_000);
+
+            probe.setSoTimeout(20_000);
+            assertThat(statusLine(probe)).isEqualTo("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void theReadinessProbeGetsAnAnswerIfTheJoinTakesTooLong() throws IOException {
+        agentInPod(true);
+        await().until(() -> !node.seen("POST").isEmpty());
+        try (Socket probe = waitingProbe()) {
+            probe.setSoTimeout(60_000);
+
+            assertThat(statusLine(probe)).isEqualTo("HTTP/1.1 503");
+        }
+    }
+
+    private Socket waitingProbe() throws IOException {
+        Socket probe = new Socket(InetAddress.ofLiteral("127.0.0.1"), heartbeatPort);
+        probe.getOutputStream().write("GET /readyz?wait=member HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        return probe;
+    }
+
+    private static String statusLine(Socket probe) throws IOException {
+        return new String(probe.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.US_ASCII);
     }
 
     private Process agentInPod(boolean isInjected) throws IOException {

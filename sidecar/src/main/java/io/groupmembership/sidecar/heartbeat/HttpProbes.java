@@ -6,14 +6,15 @@ import java.util.Optional;
 @FunctionalInterface
 public interface HttpProbes {
     /** Requests are not served at this port. */
-    HttpProbes ELSEWHERE = _ -> Optional.of(new byte[0]);
+    HttpProbes ELSEWHERE = (_, _) -> Optional.of(new byte[0]);
 
     /**
      * Answers a request.
      *
      * @param head the part of it that has arrived
+     * @param mayWait whether the answer may still be put off. If it is, this is called again soon
      * @return the complete response, or no bytes to close the connection without one; empty if more of the head must
-     *     arrive first
+     *     arrive first, or if the answer is put off
      */
-    Optional<byte[]> answer(String head);
+    Optional<byte[]> answer(String head, boolean mayWait);
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The rule: each kind of connection has its own limits for number and time. If there are too many of a kind,
  * unauthenticated connections are closed first, and among equals the one that has been idle for longest. So a flood of
  * strangers only costs strangers their connections: a node authenticates itself with its first datagram, and a
- * kubelet's request is answered as soon as it arrives.
+ * kubelet's request is answered as soon as it arrives, unless it asks to wait for the member.
  */
 final class InboundConnection {
     /** The purpose of a connection. */
@@ -23,6 +23,8 @@ final class InboundConnection {
         UNKNOWN(64, 5),
         /** An incomplete request. */
         REQUEST(16, 5),
+        /** A complete request that waits for the member. It is answered when this time is over. */
+        WAITING(16, 25),
         /** An answered request; the rest of its data may still arrive. */
         ANSWERED(16, 1),
         /** A monitor's connection, which carries heartbeat datagrams. */

@@ -61,11 +61,13 @@ final class TcpHeartbeatListener implements Closeable {
         return connections.isEmpty() ? 0 : POLL_MILLIS;
     }
 
-    /** Closes connections that have timed out, and accepts new ones. */
+    /** Answers waiting requests if it can, closes connections that have timed out, and accepts new ones. */
     void expireAndAccept() throws IOException {
         long nowNanos = System.nanoTime();
         for (InboundConnection connection : List.copyOf(connections)) {
-            if (connection.hasTimedOut(nowNanos)) {
+            if (connection.kind() == Kind.WAITING) {
+                answerWaiting(connection, !connection.hasTimedOut(nowNanos));
+            } else if (connection.hasTimedOut(nowNanos)) {
                 disconnect(connection);
             }
         }
@@ -119,7 +121,7 @@ final class TcpHeartbeatListener implements Closeable {
             switch (connection.kind()) {
                 case UNKNOWN -> {}
                 case HEARTBEATS -> receiveDatagram(connection);
-                case REQUEST -> answer(connection);
+                case REQUEST, WAITING -> answer(connection, true);
                 case ANSWERED -> connection.in().clear();
             }
         }
@@ -168,13 +170,25 @@ final class TcpHeartbeatListener implements Closeable {
         }
     }
 
-    private void answer(InboundConnection connection) throws IOException {
+    private void answerWaiting(InboundConnection connection, boolean mayWait) {
+        try {
+            answer(connection, mayWait);
+        } catch (IOException | RuntimeException e) {
+            disconnect(connection);
+        }
+    }
+
+    private void answer(InboundConnection connection, boolean mayWait) throws IOException {
         ByteBuffer bytes = connection.in();
-        Optional<byte[]> answer = probes.answer(
-                StandardCharsets.ISO_8859_1.decode(bytes.duplicate().flip()).toString());
+        String head =
+                StandardCharsets.ISO_8859_1.decode(bytes.duplicate().flip()).toString();
+        Optional<byte[]> answer = probes.answer(head, mayWait);
         if (answer.isEmpty()) {
             if (!bytes.hasRemaining()) {
                 disconnect(connection);
+            } else if (connection.kind() == Kind.REQUEST && head.contains("\r\n\r\n")) {
+                makeRoom(Kind.WAITING);
+                connection.become(Kind.WAITING, System.nanoTime());
             }
             return;
         }

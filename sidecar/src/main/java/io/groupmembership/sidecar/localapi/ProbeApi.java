@@ -33,14 +33,19 @@ public final class ProbeApi implements Closeable {
      * Serves the same API on a connection that the caller reads and writes.
      *
      * @param head the part of a request that has arrived
-     * @return the complete response, or no bytes if the request is invalid; empty if more of the head must arrive first
+     * @param mayWait whether a sidecar's readiness probe may wait for the join. The kubelet would report a 503 as a Warning
+     * @return the complete response, or no bytes if the request is invalid; empty if more of the head must arrive first,
+     *     or if the request waits
      */
-    public static Optional<byte[]> answer(String head, LockedAgentState state) {
+    public static Optional<byte[]> answer(String head, boolean mayWait, LockedAgentState state) {
         if (!head.contains("\r\n\r\n")) {
             return Optional.empty();
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Optional<HttpListener.Request> request = HttpListener.parse(head);
+        if (mayWait && request.filter(one -> one.query().equals("wait=member")).isPresent() && isJoining(state)) {
+            return Optional.empty();
+        }
         if (request.isPresent()) {
             try {
                 serve(request.get(), new ResponseWriter(out), state);
@@ -49,6 +54,11 @@ public final class ProbeApi implements Closeable {
             }
         }
         return Optional.of(out.toByteArray());
+    }
+
+    private static boolean isJoining(LockedAgentState state) {
+        return state.apply(agent -> agent.snapshot().state() == MemberState.JOINING
+                && agent.lifecycle().refusal().isEmpty());
     }
 
     public InetSocketAddress address() {
@@ -67,6 +77,9 @@ public final class ProbeApi implements Closeable {
         } else if (request.query().equals("trial=passed")
                 && !state.apply(agent -> agent.trial().pollPassed())) {
             response.refuse(503, "on-trial", "no pod of this release has led and worked yet");
+        } else if (request.query().equals("ports=open")
+                && !state.apply(agent -> agent.lifecycle().hasAddress())) {
+            response.refuse(503, "starting", "the heartbeat port is not open yet");
         } else if (request.path().equals("/healthz")) {
             response.send(200, "text/plain", "ok\n");
         } else if (memberState != MemberState.MEMBER) {

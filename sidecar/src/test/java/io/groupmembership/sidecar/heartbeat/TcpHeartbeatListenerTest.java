@@ -51,7 +51,7 @@ class TcpHeartbeatListenerTest {
 
     @BeforeEach
     void open() throws IOException {
-        responder = new HeartbeatResponder(ANY, handler, head -> ProbeApi.answer(head, state));
+        responder = new HeartbeatResponder(ANY, handler, (head, mayWait) -> ProbeApi.answer(head, mayWait, state));
         AgentStateDriver.member(state, 17, 3, "a");
         state.update(_ -> handler.adopt(17, Optional.of(FakeMonitor.KEY)));
     }
@@ -294,7 +294,8 @@ class TcpHeartbeatListenerTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             InetSocketAddress address = (InetSocketAddress) taken.getLocalSocketAddress();
             assertThatExceptionOfType(BindException.class)
-                    .isThrownBy(() -> new HeartbeatResponder(address, handler, head -> ProbeApi.answer(head, state)));
+                    .isThrownBy(() -> new HeartbeatResponder(
+                            address, handler, (head, mayWait) -> ProbeApi.answer(head, mayWait, state)));
             try (HeartbeatResponder alone = new HeartbeatResponder(address, handler, HttpProbes.ELSEWHERE);
                     FakeMonitor byUdp = new FakeMonitor(address)) {
                 assertThat(alone.tcpProblem()).isPresent();

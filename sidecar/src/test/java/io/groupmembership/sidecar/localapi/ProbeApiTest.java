@@ -86,7 +86,8 @@ class ProbeApiTest {
     }
 
     private static String answer(String request, LockedAgentState state) {
-        return new String(ProbeApi.answer(request + " HTTP/1.0\r\n\r\n", state).orElseThrow(), StandardCharsets.UTF_8);
+        return new String(
+                ProbeApi.answer(request + " HTTP/1.0\r\n\r\n", false, state).orElseThrow(), StandardCharsets.UTF_8);
     }
 
     private static int status(ProbeApi api, String path) throws IOException {

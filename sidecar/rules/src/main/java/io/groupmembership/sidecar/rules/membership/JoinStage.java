@@ -174,6 +174,7 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
         }
         addresses = choice;
         chosen = true;
+        lifecycle.onAddressChosen();
     }
 
     /** @param isFinal whether the options allow no address that works */

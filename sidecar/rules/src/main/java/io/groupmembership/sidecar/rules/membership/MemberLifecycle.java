@@ -106,6 +106,7 @@ public final class MemberLifecycle extends AgentContextSupport {
     private long watchedSinceNanos;
     private boolean wasIdle = true;
     private Optional<String> refusal = Optional.empty();
+    private boolean hasAddress;
     private boolean startsOver;
 
     public MemberLifecycle(
@@ -201,6 +202,15 @@ public final class MemberLifecycle extends AgentContextSupport {
 
     public Optional<LifecycleAction.End> ending() {
         return end;
+    }
+
+    /** Whether the agent has chosen an address for heartbeats, and so listens there. */
+    public boolean hasAddress() {
+        return hasAddress;
+    }
+
+    void onAddressChosen() {
+        hasAddress = true;
     }
 
     /** Why the nodes have refused the last join, if an injected sidecar keeps trying. */
