@@ -99,29 +99,14 @@ class MissionIT {
         assertThat(warningsAbout("shop")).isEmpty();
     }
 
-    /** Kubernetes counts a restart of the sidecar against such a Job, so a single one fails it. */
     @Test
     @Order(3)
     void jobsThatRunOneAfterAnotherCompleteWithoutAWarning() {
         for (int i = 1; i <= JOBS; i++) {
-            String job = "report-" + i;
-            namespace.apply(
-                    Manifests.job(job, "reports")
-                            .replace("backoffLimit: 0", "backoffLimit: 1")
-                            .replace("restartPolicy: Never", "restartPolicy: OnFailure")
-                            .replace(
-                                    "sleep 5",
-                                    "until wget -qO- 127.0.0.1:7117/v1/self?wait=member | grep -q 'state.:.member'; do sleep 1; done"));
-            namespace.await(job + " has ended", () -> conditionsOf(job).matches(".*(Complete|Failed).*"));
-
-            assertThat(conditionsOf(job)).as(job).contains("Complete");
+            assertThat(MemberJob.run(namespace, "report-" + i)).contains("Complete");
         }
 
         assertThat(warningsAbout("report")).isEmpty();
-    }
-
-    private String conditionsOf(String job) {
-        return namespace.kubectl("get", "job", job, "-o", "jsonpath={.status.conditions[?(@.status==\"True\")].type}");
     }
 
     /** Returns the Warning events about a workload and its pods. */

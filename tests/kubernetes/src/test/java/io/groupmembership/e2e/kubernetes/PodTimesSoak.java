@@ -8,8 +8,6 @@ import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.NodeApi.Answer;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,15 +56,6 @@ class PodTimesSoak {
         namespace.close();
     }
 
-    /** Of this machine, which its containers share. */
-    private static double uptime() {
-        try {
-            return Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0]);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     @Test
     void fromTheStartOfAnApplicationIntoTheViewAndFromItsEndOutOfIt() throws Exception {
         Map<Long, Double> seen = new ConcurrentHashMap<>();
@@ -80,7 +69,7 @@ class PodTimesSoak {
         try (GroupWatch watch = GroupWatch.ofNodes(
                 List.of(node.base()), namespace.name(), "payments", node.client(), Optional::empty)) {
             watch.onChange(view -> {
-                double now = uptime();
+                double now = PodTimer.uptime();
                 Set<Long> there = view.members().stream()
                         .map(member -> member.incarnation())
                         .collect(Collectors.toSet());
@@ -108,7 +97,7 @@ class PodTimesSoak {
                 joins.add(time(seen, member.getValue()) - Double.parseDouble(log.split(" ", 2)[0]));
             }
             for (Map.Entry<String, Long> member : incarnations.entrySet()) {
-                double killed = uptime();
+                double killed = PodTimer.uptime();
                 namespace.kill(member.getKey(), "app");
                 namespace.await("it is out", () -> gone.containsKey(member.getValue()));
                 ends.add(time(gone, member.getValue()) - killed);
