@@ -14,6 +14,8 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.node.access.kubernetes.FakeApiServer;
 import io.groupmembership.node.raft.replica.Replica;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
@@ -33,7 +35,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A pod is a member while its application runs; an API server says so, over HTTPS. */
 @QuarkusTest
@@ -53,6 +55,9 @@ class PodRunApiTest {
 
     @Inject
     Replica replica;
+
+    @Inject
+    MeterRegistry meters;
 
     private final String pod = "run-" + UUID.randomUUID();
     private final String agent = UUID.randomUUID().toString();
@@ -74,8 +79,9 @@ class PodRunApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[]", "[{ip: 10.9.9.9}]"})
-    void aSidecarWhoseAddressIsNotReportedYetMustRetry(String reported) {
+    @CsvSource({"[], 0", "[{ip: 10.9.9.9}], 1"})
+    void aSidecarWhoseAddressIsNotReportedYetMustRetry(String reported, int denials) {
+        double deniedBefore = denied();
         put(podWithAddresses(reported));
         join(agent)
                 .statusCode(425)
@@ -83,6 +89,7 @@ class PodRunApiTest {
                 .body("detail", equalTo("Kubernetes does not list 10.1.2.3 as an address of the pod yet"));
         Optional<Member> found = replica.read(state -> state.member(new GroupKey("shop", "payments"), pod));
         assertThat(found).isEmpty();
+        assertThat(denied() - deniedBefore).isEqualTo(denials);
 
         kubernetesHas(FIRST);
         join(agent).statusCode(201);
@@ -400,6 +407,12 @@ class PodRunApiTest {
                     .statusCode(425)
                     .body("detail", containsString("can't connect to its port"));
         }
+    }
+
+    private double denied() {
+        return meters.find("gm.access.denied").counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
     }
 
     private Member member() {

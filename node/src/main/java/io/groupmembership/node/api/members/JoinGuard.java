@@ -116,12 +116,18 @@ class JoinGuard {
                 .findFirst()
                 .flatMap(foreign -> foreign.problem(reported))
                 .map(problem -> authorizeByRight(http, grant, problem))
-                .orElseGet(() -> authorizeByRight(
-                        http,
-                        grant,
-                        _ -> Problems.tooEarly(
-                                "Kubernetes does not list " + unknown.getFirst().host + " as an address of the pod yet",
-                                PodJoinDecision.RETRY_SECONDS)));
+                .orElseGet(
+                        () -> authorizeByRight(http, grant, _ -> tooEarly(http, grant, unknown.getFirst(), reported)));
+    }
+
+    /** Every new pod lacks its address at first. But if it has another one, the caller may be lying, so that is audited. */
+    private ProblemException tooEarly(
+            RoutingContext http, AccessGrant grant, AnnouncedHost announced, Set<InetAddress> reported) {
+        String reason = "Kubernetes does not list " + announced.host + " as an address of the pod yet";
+        if (!reported.isEmpty()) {
+            audit.logDenied(http, grant.caller(), grant.wanted(), "forbidden", reason);
+        }
+        return Problems.tooEarly(reason, PodJoinDecision.RETRY_SECONDS);
     }
 
     /** The host of an address in a join. */

@@ -47,7 +47,7 @@ public class AccessAudit {
      *
      * @param kind the value of the metric's tag "reason"
      */
-    void logDenied(RoutingContext http, Caller caller, ResourceAttributes wanted, String kind, String reason) {
+    public void logDenied(RoutingContext http, Caller caller, ResourceAttributes wanted, String kind, String reason) {
         Counter.builder("gm.access.denied")
                 .description("Requests that were denied")
                 .tag("reason", kind)

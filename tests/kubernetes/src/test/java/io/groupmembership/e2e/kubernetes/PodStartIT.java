@@ -176,7 +176,7 @@ class PodStartIT {
         team.await(
                 "the pod shows an error",
                 () -> team.kubectl("get", "pod/broken").matches("(?s).*Init:(\\w*Error|CrashLoopBackOff).*"));
-        awaitSidecarLog("broken", "--heartbeat: must be udp, tcp or http", 1);
+        awaitSidecarLog("broken", "GM_HEARTBEAT: must be udp, tcp or http", 1);
         team.await(
                 "the Group shows it",
                 () -> team.group("broken").at("/status/reason").asText().equals("Crashing"));
