@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 
 class RepeatedWarningFilterTest {
@@ -45,6 +47,17 @@ class RepeatedWarningFilterTest {
         assertThat(filter.isLoggable(line)).isTrue();
         assertThat(line.getMessage()).isEqualTo("Stream Error: java.io.IOException: reset");
         assertThat(line.getThrown()).isNull();
+    }
+
+    @Test
+    void aRequestThatReachesAStoppingNodeIsNoErrorButAnotherFailureIs() {
+        LogRecord line = new LogRecord(Level.SEVERE, "Failed appendEntries*");
+        line.setLoggerName(RaftServer.Division.LOG.getName());
+
+        line.setThrown(new ServerNotReadyException("current state is CLOSING"));
+        assertThat(filter.isLoggable(line)).isFalse();
+        line.setThrown(new IOException("No space left on device"));
+        assertThat(filter.isLoggable(line)).isTrue();
     }
 
     private boolean passes(String logger, int second, String text) {
