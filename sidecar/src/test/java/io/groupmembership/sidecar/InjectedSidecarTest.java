@@ -67,19 +67,37 @@ class InjectedSidecarTest extends AgentProcesses {
         assertThat(errors()).isEqualTo("gm join: not today\n");
     }
 
-    @Test
-    void aMemberWhoseRepeatedJoinIsRefusedKeepsWatching() throws IOException {
-        node.onJoinAdmit(17, 3).onJoin(refusal(403));
-        for (int i = 0; i < 3; i++) {
-            node.onWatch(refusal(403));
-        }
+    @ParameterizedTest
+    @ValueSource(ints = {401, 403})
+    void aMemberWhoseStreamIsRefusedTellsWhyAndKeepsWatching(int status) throws IOException {
+        node.onJoinAdmit(17, 3).onJoin(refusal(status));
+        refuseStreams(status);
         agentInPod(true);
         awaitError("the nodes refuse the join");
+        assertThat(readiness().type()).endsWith(":join-refused");
 
-        confirmed(17, 50, 60_000);
         node.event("snapshot", 9, FakeNode.view(9, "a", "a", 17));
+        await().until(() -> readiness().type().endsWith(":no-member"));
+        confirmed(17, 50, 60_000);
 
         awaitSaid("leading payments/a token 17");
+    }
+
+    @Test
+    void aSidecarStartsOverIfANewClusterCreatesItsIncarnationAgain() throws IOException {
+        node.onJoinAdmit(1, 1).onJoinAdmit(1, 1).onJoinAdmit(2, 2);
+        refuseStreams(404);
+        agentInPod(true);
+
+        awaitError("starts over");
+        awaitSaid("admitted payments/a incarnation 2");
+    }
+
+    /** This many refusals make an agent repeat its join. */
+    private void refuseStreams(int status) {
+        for (int i = 0; i < 3; i++) {
+            node.onWatch(refusal(status));
+        }
     }
 
     @Test

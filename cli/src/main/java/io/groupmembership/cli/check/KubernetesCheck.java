@@ -108,7 +108,7 @@ final class KubernetesCheck {
 
     /**
      * Warns of kubelets with Kubernetes issue 136910. It affects pods whose native sidecar has a startup probe, as ours
-     * has unless its image is of the operator's release.
+     * has if it is older or has little CPU.
      */
     private void checkKubelets() {
         List<String> faulty = kubectl(
@@ -123,7 +123,7 @@ final class KubernetesCheck {
                 .toList();
         if (!faulty.isEmpty()) {
             findings.add(Finding.warning(
-                    "after its own restart, a kubelet of 1.35.0 to 1.35.3 does not restart the crashed containers of members with an older sidecar: "
+                    "after its own restart, a kubelet of 1.35.0 to 1.35.3 does not restart the crashed containers of members whose sidecar has a startup probe: "
                             + firstNames(faulty)
                             + (faulty.size() > MAX_NAMED ? " and " + (faulty.size() - MAX_NAMED) + " more" : ""),
                     "upgrade these kubelets to 1.35.4 or newer"));

@@ -43,7 +43,7 @@ public final class ProbeApi implements Closeable {
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Optional<HttpListener.Request> request = HttpListener.parse(head);
-        if (mayWait && request.filter(one -> one.query().equals("wait=member")).isPresent() && isJoining(state)) {
+        if (mayWait && request.filter(one -> one.query().equals("wait=member")).isPresent() && state.snapshot().state() == MemberState.JOINING) {
             return Optional.empty();
         }
         if (request.isPresent()) {
@@ -54,11 +54,6 @@ public final class ProbeApi implements Closeable {
             }
         }
         return Optional.of(out.toByteArray());
-    }
-
-    private static boolean isJoining(LockedAgentState state) {
-        return state.apply(agent -> agent.snapshot().state() == MemberState.JOINING
-                && agent.lifecycle().refusal().isEmpty());
     }
 
     public InetSocketAddress address() {

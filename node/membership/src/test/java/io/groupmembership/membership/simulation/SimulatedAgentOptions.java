@@ -65,6 +65,11 @@ record SimulatedAgentOptions(
                 Optional.of(TIMING).filter(_ -> isChecked));
     }
 
+    @Override
+    public boolean isInjected() {
+        return isSidecar();
+    }
+
     /** A member that takes its group's kind of work, with the default stop time. */
     private static SimulatedAgentOptions ofWorker(
             Simulation simulation, Client client, boolean isPod, SplittableRandom random) {

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * Tells whether Istio adds its proxy to a pod, by the labels that its webhook reads.
  *
- * <p>Such a pod gets no startup probe for an older sidecar. Older releases of Istio send every probe through their proxy,
+ * <p>Such a pod gets no startup probe for its sidecar. Older releases of Istio send every probe through their proxy,
  * even for excluded ports. The proxy starts after all init containers, so it and the sidecar would wait for each other.
  */
 public final class IstioProxy {

@@ -120,15 +120,7 @@ public final class SidecarContainer {
                         ? probe(plan, "/readyz" + query, 2, 2, NEVER)
                         // the sidecar puts its answer off for up to 25 s, because a failure is a Warning event
                         : probe(plan, "/readyz?wait=member", 2, 30, NEVER);
-            case MEMBER ->
-                hasTrial
-                        ? probe(plan, "/readyz" + query, 2, 2, 5)
-                        // this probe must notice a frozen sidecar soon, so it can't wait, but it can begin after the
-                        // join
-                        : probe(plan, "/readyz", 5, 2, 2)
-                                .edit()
-                                .withInitialDelaySeconds(3)
-                                .build();
+            case MEMBER -> hasTrial ? probe(plan, "/readyz" + query, 2, 2, 5) : probe(plan, "/readyz", 5, 2, 2);
         };
     }
 

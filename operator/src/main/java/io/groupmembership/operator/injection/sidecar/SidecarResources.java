@@ -140,6 +140,12 @@ public final class SidecarResources {
                         .isPresent();
     }
 
+    /** Whether the sidecar's CPU limit stretches its start to many seconds. */
+    public static boolean startsSlowly(ResourceRequirements resources) {
+        Quantity limit = orEmpty(resources.getLimits()).get("cpu");
+        return limit != null && limit.compareTo(new Quantity(MIN_CPU)) < 0;
+    }
+
     private static Quantity larger(Quantity one, Optional<Quantity> other) {
         return other.filter(quantity -> quantity.getNumericalAmount().compareTo(one.getNumericalAmount()) > 0)
                 .orElse(one);

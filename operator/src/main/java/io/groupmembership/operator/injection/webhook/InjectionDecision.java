@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection.webhook;
 
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -160,6 +161,7 @@ public sealed interface InjectionDecision {
         }
         Optional<String> stopTimeWarning = options.whileLeader()
                 .flatMap(run -> run.stopTimeWarning(cluster.getSpec().heartbeatOrDefault()));
+        ResourceRequirements resources = SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat);
         return new InjectionPlan(
                 group,
                 key,
@@ -167,11 +169,11 @@ public sealed interface InjectionDecision {
                 image,
                 settings.sidecarImage().policy(template.image(), template.imagePullPolicyOrDefault()),
                 settings.sidecarImage().secrets(template.imagePullSecrets()),
-                SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat),
+                resources,
                 SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
-                isCurrent ? SidecarWait.HOOK : waitForOlderSidecar(pod, namespace, options),
+                isCurrent && !SidecarResources.startsSlowly(resources) ? SidecarWait.HOOK : waitWithoutHook(pod, namespace, options),
                 options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
                 nodesAlias(pod, key, known),
@@ -198,7 +200,7 @@ public sealed interface InjectionDecision {
                         .toList());
     }
 
-    private static SidecarWait waitForOlderSidecar(Pod pod, PodNamespace namespace, MemberOptions options) {
+    private static SidecarWait waitWithoutHook(Pod pod, PodNamespace namespace, MemberOptions options) {
         boolean startsOnlyLaunchers = options.whileLeader()
                 .filter(run -> run.startsOnlyLaunchers(pod))
                 .isPresent();

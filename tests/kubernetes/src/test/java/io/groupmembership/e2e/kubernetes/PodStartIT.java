@@ -121,18 +121,21 @@ class PodStartIT {
     }
 
     @Test
-    void theGroupNamesARefusalThatOnlyTheSidecarKnows() {
-        Pod pod = injected("impostor", "sleep infinity");
-        setVariable(pod, "GM_MEMBER_ID", "somebody-else");
-        create(pod);
+    void aPodWhoseTokenIsInvalidStaysReadyAndItsGroupTellsWhy() {
+        create(injected("orphan", "until rm /dev/shm/exit 2>/dev/null; do sleep 0.2; done"));
+        team.awaitMembers("orphan", 1);
+        // Kubernetes creates the account again, but the pod's token names the old one
+        team.kubectl("delete", "serviceaccount/default");
+        awaitSidecarLog("orphan", "token is invalid", 1);
+        team.kubectl("exec", "orphan", "-c", "app", "--", "touch", "/dev/shm/exit");
 
-        awaitReady("impostor");
         team.await(
                 "the Group has the reason",
-                () -> team.group("impostor").at("/status/reason").asText().equals("JoinRefused"));
+                () -> team.group("orphan").at("/status/reason").asText().equals("JoinRefused"));
         assertThatThrownBy(() -> workstation.gm("check", "kubernetes"))
                 .satisfies(failure -> System.out.println(failure.getMessage()))
-                .hasMessageContainingAll("start-team/impostor: Down (JoinRefused)", "memberId must be the pod's own");
+                .hasMessageContainingAll("start-team/orphan: Down (JoinRefused)", "token is invalid");
+        awaitReady("orphan");
     }
 
     @Test

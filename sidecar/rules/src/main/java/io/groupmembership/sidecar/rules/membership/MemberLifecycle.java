@@ -256,7 +256,8 @@ public final class MemberLifecycle extends AgentContextSupport {
     void adopt(JoinResponse membership, AnnouncedAddresses addresses, boolean isFirstView, long requestedNanos) {
         long held = member.snapshot().incarnation();
         long given = membership.incarnation();
-        boolean known = watch.isPresent() && given == held;
+        // a new cluster can create the incarnation that this member has already
+        boolean known = watch.isPresent() && given == held && !(isFirstView && settings.isInjected());
         forgetRefusal();
         if (!known && given <= held) {
             startsOver = settings.isInjected();
@@ -369,6 +370,7 @@ public final class MemberLifecycle extends AgentContextSupport {
 
     /** Applies an event that shows the member in a view. */
     void onView(GroupEvent event, boolean leads) {
+        forgetRefusal();
         if (event.boundToRun()) {
             readers.onBoundToRun();
         }

@@ -345,7 +345,9 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         }
         // a group that does not exist has no members, and a pod may read its group only while it is a member; but this
         // node may lag behind
-        doubts += status == 404 || status == 403 ? 1 : 0;
+        boolean isInDoubt = status == 404 || status == 403;
+        // a join would end any other agent, but gives an injected sidecar the refusal that the operator asks for
+        doubts += isInDoubt || (status == 401 && settings.isInjected()) ? 1 : 0;
         if (doubts >= MAX_DOUBTS) {
             lifecycle.verifyMembership();
             return false;
