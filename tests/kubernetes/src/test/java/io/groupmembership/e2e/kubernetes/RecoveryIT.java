@@ -66,6 +66,7 @@ class RecoveryIT {
         assertThat(refusal().orElseThrow().getMessage()).contains("demo-1, demo-2", "Forced recovery");
         assertThat(epoch()).isZero();
 
+        namespace.containers("demo-0", "node").mayExit(5, "the survivor of a forced recovery exits once");
         assertThat(workstation.gm(RECOVER)).contains("recovery/demo was recovered from demo-0: 3 of 3 nodes are ready");
 
         assertThat(epoch()).isEqualTo(1);
