@@ -15,14 +15,10 @@ import java.util.regex.Pattern;
  * Lets each warning about a connection between nodes into the log once a minute, without its stack trace. While a node
  * is down, Ratis and gRPC repeat them many times a second, but the first one says why it can't be reached.
  *
- * <p>It also drops the error that Ratis logs for each request that reaches a node while it starts or stops. The sender
- * logs that refusal as a warning.
+ * <p>Quarkus allows only one filter, so this one also applies {@link RoutineErrors}.
  */
 @LoggingFilter(name = "repeated-warnings")
 public final class RepeatedWarningFilter implements Filter {
-    private static final String DIVISION = "org.apache.ratis.server.RaftServer$Division";
-    private static final String NOT_READY = "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
-
     private static final Pattern SOURCES = Pattern.compile(
             "org\\.apache\\.ratis\\.(grpc\\.server\\.GrpcLogAppender|thirdparty\\.io\\.grpc\\.netty\\..*)");
 
@@ -46,11 +42,10 @@ public final class RepeatedWarningFilter implements Filter {
 
     @Override
     public boolean isLoggable(LogRecord line) {
-        if (DIVISION.equals(line.getLoggerName())
-                && line.getThrown() != null
-                && line.getThrown().getClass().getName().equals(NOT_READY)) {
+        if (RoutineErrors.isRefusalWhileClosing(line)) {
             return false;
         }
+        RoutineErrors.lowerShutdownTimeout(line);
         if (line.getLevel().intValue() != Level.WARNING.intValue()
                 || !SOURCES.matcher(Objects.toString(line.getLoggerName())).matches()) {
             return true;

@@ -2,6 +2,7 @@ package io.groupmembership.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quarkus.runtime.shutdown.ShutdownRecorder;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.logging.Level;
@@ -58,6 +59,15 @@ class RepeatedWarningFilterTest {
         assertThat(filter.isLoggable(line)).isFalse();
         line.setThrown(new IOException("No space left on device"));
         assertThat(filter.isLoggable(line)).isTrue();
+    }
+
+    @Test
+    void aRequestThatOutlastsTheShutdownIsOnlyAWarning() {
+        LogRecord line = new LogRecord(Level.SEVERE, "Timed out waiting for graceful shutdown, shutting down anyway.");
+        line.setLoggerName(ShutdownRecorder.class.getName());
+
+        assertThat(filter.isLoggable(line)).isTrue();
+        assertThat(line.getLevel().getName()).isEqualTo("WARN");
     }
 
     private boolean passes(String logger, int second, String text) {
