@@ -31,7 +31,6 @@
     httpGet:
       path: /readyz
       port: 7118
-    initialDelaySeconds: 3
     periodSeconds: 5
     timeoutSeconds: 2
 - op: add

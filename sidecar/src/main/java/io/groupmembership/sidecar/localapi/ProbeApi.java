@@ -43,7 +43,9 @@ public final class ProbeApi implements Closeable {
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Optional<HttpListener.Request> request = HttpListener.parse(head);
-        if (mayWait && request.filter(one -> one.query().equals("wait=member")).isPresent() && state.snapshot().state() == MemberState.JOINING) {
+        if (mayWait
+                && request.filter(one -> one.query().equals("wait=member")).isPresent()
+                && state.snapshot().state() == MemberState.JOINING) {
             return Optional.empty();
         }
         if (request.isPresent()) {

@@ -1,10 +1,10 @@
 package io.groupmembership.operator.injection.webhook;
 
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
@@ -173,7 +173,9 @@ public sealed interface InjectionDecision {
                 SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
-                isCurrent && !SidecarResources.startsSlowly(resources) ? SidecarWait.HOOK : waitWithoutHook(pod, namespace, options),
+                isCurrent && !SidecarResources.startsSlowly(resources)
+                        ? SidecarWait.HOOK
+                        : waitWithoutHook(pod, namespace, options),
                 options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
                 nodesAlias(pod, key, known),

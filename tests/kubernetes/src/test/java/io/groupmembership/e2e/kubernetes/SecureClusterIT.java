@@ -152,7 +152,7 @@ class SecureClusterIT {
                                 one.getStatus().getPodIP())));
         String uid = one.getMetadata().getUid();
         // The kubelet may still report another IP address for a running pod, but never a host name.
-        refused(425, "does not list 10.0.0.1", as(own, cluster.join(one, uid, "10.0.0.1")));
+        denied(425, "does not list 10.0.0.1", as(own, cluster.join(one, uid, "10.0.0.1")));
         denied(403, "must be an IP address of the pod", as(own, cluster.join(one, uid, "other.invalid")));
         denied(403, "namespace", as(cluster.strangersToken(), cluster.join(one)));
     }
