@@ -9,6 +9,6 @@ public enum SidecarWait {
     HOOK,
     /** By a startup probe. That takes a second longer, and each attempt that is too early causes a Warning event. */
     PROBE,
-    /** Not at all: the probe is not needed, or would never pass. */
+    /** Not at all: an older sidecar's probe is not needed, or would never pass. */
     NONE
 }

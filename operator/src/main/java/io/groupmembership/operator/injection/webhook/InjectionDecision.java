@@ -173,9 +173,9 @@ public sealed interface InjectionDecision {
                 SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
-                isCurrent && !SidecarResources.startsSlowly(resources)
-                        ? SidecarWait.HOOK
-                        : waitWithoutHook(pod, namespace, options),
+                isCurrent
+                        ? waitForCurrentSidecar(pod, namespace, resources)
+                        : waitForOlderSidecar(pod, namespace, options),
                 options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
                 nodesAlias(pod, key, known),
@@ -202,7 +202,13 @@ public sealed interface InjectionDecision {
                         .toList());
     }
 
-    private static SidecarWait waitWithoutHook(Pod pod, PodNamespace namespace, MemberOptions options) {
+    private static SidecarWait waitForCurrentSidecar(Pod pod, PodNamespace namespace, ResourceRequirements resources) {
+        return SidecarResources.startsSlowly(resources) && !IstioProxy.isAddedTo(pod, namespace)
+                ? SidecarWait.PROBE
+                : SidecarWait.HOOK;
+    }
+
+    private static SidecarWait waitForOlderSidecar(Pod pod, PodNamespace namespace, MemberOptions options) {
         boolean startsOnlyLaunchers = options.whileLeader()
                 .filter(run -> run.startsOnlyLaunchers(pod))
                 .isPresent();

@@ -133,7 +133,7 @@ public record WhileLeaderOptions(
     }
 
     /**
-     * Whether the pod starts nothing but launchers. The sidecar then needs no startup probe: launchers wait for it
+     * Whether the pod starts nothing but launchers. An older sidecar then needs no startup probe: launchers wait for it
      * themselves, and notice it sooner than the kubelet would.
      */
     public boolean startsOnlyLaunchers(Pod pod) {

@@ -120,7 +120,7 @@ class PodStartSoak {
                         median(all, Times::ready),
                         median(all, Times::member),
                         median(all, Times::gone),
-                        median(earlyEnds.get(variant), seconds -> seconds))
+                        median(earlyEnds.getOrDefault(variant, List.of()), seconds -> seconds))
                 .map(seconds -> seconds.isNaN() ? "" : String.format(Locale.ROOT, "%.1f", seconds))
                 .collect(Collectors.joining(" | ", "| " + situation + " | " + variant + " | ", " |"))));
         earlyEnds.forEach((variant, all) -> System.out.printf(
