@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /**
  * Sends and receives the messages that nodes exchange outside the log. It exists before the Raft server does, and
- * drops outgoing messages until that has started. Any message may get lost.
+ * drops outgoing messages until that has started, and once it closes. Any message may get lost.
  */
 public final class PeerMailbox {
     private volatile Consumer<PeerMessage> receiver = _ -> {};
@@ -19,6 +19,10 @@ public final class PeerMailbox {
 
     void connect(PeerMessageSender newSender) {
         sender = Optional.of(newSender);
+    }
+
+    void disconnect() {
+        sender = Optional.empty();
     }
 
     void deliver(PeerMessage message) {

@@ -501,7 +501,9 @@ public final class RaftNode implements Replica {
         }
     }
 
-    private static void close(ServerParts parts) {
+    private void close(ServerParts parts) {
+        // Ratis logs an error for each message that is sent through a closed client.
+        mailbox.disconnect();
         try {
             parts.positions.close();
             parts.sender.close();

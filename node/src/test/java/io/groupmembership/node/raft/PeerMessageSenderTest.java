@@ -64,6 +64,19 @@ class PeerMessageSenderTest {
     }
 
     @Test
+    void aNodeThatHasStoppedDropsItsMessagesWithoutAnError() {
+        String nodeId = cluster.leader();
+        PeerMailbox mailbox = cluster.node(nodeId).mailbox();
+        cluster.stop(nodeId);
+
+        try (LogLines log = LogLines.of("org.apache.ratis.grpc.client.GrpcClientRpc")) {
+            mailbox.sendToOthers(findingOf(nodeId, 1));
+
+            assertThat(log.all()).isEmpty();
+        }
+    }
+
+    @Test
     void aMessageToTheLeaderReachesItFromAnyNode() {
         for (String sender : cluster.nodeIds()) {
             PeerMessage message = findingOf(sender, 1);
