@@ -63,6 +63,10 @@ class SeatsPodsIT {
                 .extracting(resources -> resources.getRequests().get("cpu") + " to "
                         + resources.getLimits().get("cpu"))
                 .containsOnly("50m to 500m");
+        // A member that has been admitted, but has had no lease yet, would not be fenced.
+        namespace.await(
+                "the leader has its lease",
+                () -> namespace.kubectl("logs", leader("quick"), "-c", SIDECAR).contains("leading"));
         String frozen = leader("quick");
 
         namespace.signal(frozen, SIDECAR, "SIGSTOP");
