@@ -238,7 +238,7 @@ class JsonOutputTest {
                 "-o",
                 "json");
 
-        assertThat(JSON.readTree(run.out()).at("/findings/1").toString()).contains("of members: one, ten\"");
+        assertThat(JSON.readTree(run.out()).at("/findings/1").toString()).contains("probe: one, ten\"");
         assertThat(run.out())
                 .contains("1 machine with linux/arm64: two", "there are no images for 1 machine with linux/s390x: six");
     }

@@ -64,10 +64,11 @@ class NetworkPolicyTest {
     }
 
     @Test
-    void theOperatorReachesTheNodes() throws IOException {
+    void theOperatorReachesTheNodesAndTheSidecars() throws IOException {
         NetworkPolicy operator = systemPolicy("groupmembership-operator");
         assertThat(egress(operator))
-                .containsExactlyInAnyOrder(peer(ClusterNames.PORTS.http()), peer(ClusterNames.PORTS.admin()));
+                .containsExactlyInAnyOrder(
+                        peer(ClusterNames.PORTS.http()), peer(ClusterNames.PORTS.admin()), HEARTBEAT_BY_TCP);
         assertThat(operator.getSpec().getEgress().getFirst().getTo())
                 .singleElement()
                 .satisfies(peer -> assertThat(nodeLabels())
