@@ -85,17 +85,23 @@ class PodStartSoak {
 
     @Test
     @Order(2)
-    void whatTheLabelCosts() throws InterruptedException {
+    void whatTheLabelCostsOnAQuietMachine() throws InterruptedException {
         System.out.println(
                 "| median seconds | | application starts | ready | member | gone | gone, if deleted early |");
         compare("one pod", 1);
         compare("eight at once", 8);
+    }
+
+    /** On two cores, a larger request would leave no room for the pods beside three GM nodes. */
+    @Test
+    @Order(3)
+    void whatTheLabelCostsOnABusyMachine() throws InterruptedException {
         int cores = Runtime.getRuntime().availableProcessors();
         namespace.apply(Manifests.plainPod("busy")
                 .replace(
                         "command: [sleep, \"3600\"]",
                         "command: [sh, -c, 'for _ in $(seq " + cores + "); do yes >/dev/null & done; wait']\n"
-                                + "      resources: {requests: {cpu: " + cores * 500 + "m}}"));
+                                + "      resources: {requests: {cpu: " + cores * 400 + "m}}"));
         namespace.kubectl("wait", "--for=condition=Ready", "pod/busy", Namespace.TIMEOUT_OPTION);
         compare("on a busy machine", 1);
     }
