@@ -140,7 +140,8 @@ public final class Main {
         Optional<ForwardedProbes> forwarded = Optional.empty();
         Optional<WorkerThread> trial = factory.startTrialPoller();
         Optional<WorkerThread> certificateWarning = factory.startCertificateWarning();
-        try (PodPromiseStore _ = factory.recordPodPromises().orElse(null)) {
+        Optional<PodPromiseStore> promises = factory.recordPodPromises();
+        try {
             checker = factory.startHealthCheck();
             localApi = factory.startLocalApi();
             probeApi = factory.startProbeApi();
@@ -160,6 +161,9 @@ public final class Main {
             forwarded.ifPresent(ForwardedProbes::close);
             trial.ifPresent(WorkerThread::close);
             certificateWarning.ifPresent(WorkerThread::close);
+            if (state.apply(agent -> agent.lifecycle().startsOver())) {
+                promises.ifPresent(PodPromiseStore::close);
+            }
         }
     }
 

@@ -25,6 +25,7 @@ public final class PodPromiseStore implements Consumer<PromiseRecord>, AutoClose
     private @Nullable PromiseFile file;
 
     private volatile boolean isUnusable;
+    private volatile boolean isClosed;
 
     /**
      * @param podAndMember distinguishes the file from those of other members that share the directory, as pods with
@@ -60,6 +61,9 @@ public final class PodPromiseStore implements Consumer<PromiseRecord>, AutoClose
 
     @Override
     public void accept(PromiseRecord promise) {
+        if (isClosed) {
+            throw new IllegalStateException("an agent that has ended can promise nothing");
+        }
         try {
             if (!isUnusable) {
                 file = file == null ? open() : file;
@@ -74,10 +78,10 @@ public final class PodPromiseStore implements Consumer<PromiseRecord>, AutoClose
         }
     }
 
-    /** Unlocks the file for the next agent. This one must have ended, so that it promises nothing more. */
+    /** Unlocks the file for the next agent. Any further promise of this one fails. */
     @Override
     public void close() {
-        isUnusable = true;
+        isClosed = true;
         if (file != null) {
             Closeables.closeQuietly(file);
         }

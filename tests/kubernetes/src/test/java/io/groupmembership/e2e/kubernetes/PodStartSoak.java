@@ -51,7 +51,12 @@ class PodStartSoak {
         namespace.awaitReady("demo", 3);
         timer = new PodTimer(namespace, "demo", "payments");
         variants.put("no label", timer.pod(false));
-        variants.put("0.5.0", useSidecar(RELEASED));
+        Pod released = useSidecar(RELEASED);
+        released.getMetadata().setName("released");
+        namespace
+                .containers("released-.*", released.getSpec().getInitContainers().getFirst().getName())
+                .mayExit(1, "this sidecar exits if its join is refused, because its pod has been deleted");
+        variants.put("0.5.0", released);
         variants.put("this build", useSidecar(""));
         // the most that any design could gain whose application does not wait
         Pod impatient = useSidecar("");

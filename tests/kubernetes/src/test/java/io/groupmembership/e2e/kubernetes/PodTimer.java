@@ -107,7 +107,7 @@ final class PodTimer implements AutoCloseable {
     }
 
     List<Times> startAndDelete(Pod template, int count) {
-        List<String> pods = create(template, count);
+        List<String> pods = create("timed-", template, count);
         await(pods, Moment.READY);
         if (!template.getMetadata().getLabels().isEmpty()) {
             await(pods, Moment.MEMBER);
@@ -125,16 +125,16 @@ final class PodTimer implements AutoCloseable {
                 .toList();
     }
 
-    /** Deletes pods while they may still be starting. Returns the seconds until each is gone. */
+    /** Deletes pods, named after the template, while they may still be starting. Returns the seconds until each is gone. */
     List<Double> deleteAfter(Duration time, Pod template, int count) throws InterruptedException {
-        List<String> pods = create(template, count);
+        List<String> pods = create(template.getMetadata().getName() + "-", template, count);
         Thread.sleep(time);
         return delete(pods);
     }
 
-    private List<String> create(Pod template, int count) {
+    private List<String> create(String prefix, Pod template, int count) {
         List<String> pods = IntStream.range(created, created + count)
-                .mapToObj(i -> "timed-" + i)
+                .mapToObj(i -> prefix + i)
                 .toList();
         created += count;
         for (String pod : pods) {
