@@ -1,7 +1,7 @@
 package groupmembership
 
 import (
-	"math/bits"
+	"slices"
 	"sync"
 	"time"
 )
@@ -12,7 +12,11 @@ const (
 	recoveryTime  = 30 * time.Second
 	healthyTime   = 5 * time.Minute
 	failureMemory = 10 * time.Minute
+	// With one more pause and attempt, work that keeps failing moves within 15 minutes.
+	movesAfter = 9 * time.Minute
 )
+
+var movesAt = []int{3, 6, 12, 24}
 
 // failures counts how often work has failed in a row. An attempt that lasts five minutes ends the streak. So do ten minutes
 // without a failure: that outlasts the other members' first terms, but not the time until a failed member may preempt.
@@ -20,21 +24,26 @@ type failures struct {
 	mu    sync.Mutex
 	count int
 	last  time.Time
+	// failing is how long the attempts and the pauses between them have taken since the work last moved.
+	failing time.Duration
 }
 
-// record returns the pause until the next attempt, and whether it is time to let another member try: after 3, 6, 12, 24
-// failures, and so on. Each move of the lead also stops the healthy jobs, so work that fails everywhere must move it ever
-// more rarely.
-func (f *failures) record(failed bool) (pause time.Duration, giveUp bool) {
+// record returns the pause until the next attempt, and whether it is time to let another member try. Each move of the lead
+// also stops the healthy jobs, so work that fails everywhere must move it rarely.
+func (f *failures) record(failed bool, lasted time.Duration) (pause time.Duration, giveUp bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !failed || time.Since(f.last) > failureMemory {
-		f.count = 0
+		f.count, f.failing = 0, 0
 	}
 	if failed {
+		f.failing += f.pause() + lasted
 		f.count, f.last = f.count+1, time.Now()
 	}
-	return f.pause(), f.count%failureLimit == 0 && bits.OnesCount(uint(f.count/failureLimit)) == 1
+	if giveUp = slices.Contains(movesAt, f.count) || f.failing >= movesAfter; giveUp {
+		f.failing = 0
+	}
+	return f.pause(), giveUp
 }
 
 func (f *failures) pause() time.Duration {

@@ -238,7 +238,7 @@ func (h *holder) repeat(term *Term) {
 		began := time.Now()
 		err := h.work(term.ctx, term)
 		if time.Since(began) >= healthyTime {
-			term.failures.record(false)
+			term.failures.record(false, 0)
 		}
 		ended := !term.Valid()
 		failed := err != nil && !(ended && errors.Is(err, context.Canceled))
@@ -249,7 +249,7 @@ func (h *holder) repeat(term *Term) {
 			term.failed = failed
 			break
 		}
-		pause, giveUp := term.failures.record(failed)
+		pause, giveUp := term.failures.record(failed, time.Since(began))
 		if giveUp {
 			h.keepsFailing(term)
 		}

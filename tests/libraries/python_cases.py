@@ -1,4 +1,4 @@
-"""What only the Python package has: forks and event loops. LanguagesIT runs this beside an agent that leads."""
+"""Forks, event loops and the count of failures. LanguagesIT runs this beside an agent that leads."""
 
 import asyncio
 import os
@@ -8,6 +8,7 @@ import unittest
 from concurrent.futures import Future
 
 from groupmembership import FakeAgent, Lease, Term
+from groupmembership._failures import Failures
 
 TIMEOUT = 60
 
@@ -84,6 +85,13 @@ class EventLoops(unittest.IsolatedAsyncioTestCase):
                 await asyncio.sleep(1.5)
             self.assertEqual(len(futures), 1)
             futures[0].set_result(None)
+
+
+class FailingWork(unittest.TestCase):
+    def test_it_moves_at_least_every_nine_minutes(self) -> None:
+        for lasted, moves in {0: [3, 6, 12, 24, 42, 60], 240: [3, 6, 8, 10, 12, 14]}.items():
+            failures = Failures()
+            self.assertEqual([count for count in range(1, moves[-1] + 1) if failures.add(lasted)], moves)
 
 
 unittest.main()

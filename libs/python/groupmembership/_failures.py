@@ -5,6 +5,8 @@ _LONGEST_PAUSE_SECONDS = 30
 _RECOVERY_SECONDS = 30
 _HEALTHY_SECONDS = 300
 _MEMORY_SECONDS = 600
+_MOVES_AT = (3, 6, 12, 24)
+_MOVES_AFTER_SECONDS = 540  # with one more pause and attempt, work that keeps failing moves within 15 minutes
 
 
 class Failures:
@@ -17,17 +19,23 @@ class Failures:
     def __init__(self) -> None:
         self._count = 0
         self._last = 0.0
+        self._failing_seconds = 0.0  # the attempts and the pauses between them, since the work last moved
 
-    def add(self) -> bool:
-        """Returns whether it is time to let another member try: after 3, 6, 12, 24 failures, and so on.
+    def add(self, lasted: float) -> bool:
+        """Records an attempt that failed after this many seconds. Returns whether to let another member try.
 
-        Each move of the lead also stops the healthy jobs, so work that fails everywhere must move it ever more rarely.
+        Each move of the lead also stops the healthy jobs, so work that fails everywhere must move it rarely.
         """
         now = time.monotonic()
-        self._count = self._count + 1 if now - self._last < _MEMORY_SECONDS else 1
+        if now - self._last >= _MEMORY_SECONDS:
+            self.reset()
+        self._failing_seconds += self.pause() + lasted
+        self._count += 1
         self._last = now
-        rounds, rest = divmod(self._count, _LIMIT)
-        return rest == 0 and rounds & (rounds - 1) == 0
+        moves = self._count in _MOVES_AT or self._failing_seconds >= _MOVES_AFTER_SECONDS
+        if moves:
+            self._failing_seconds = 0.0
+        return moves
 
     def reset_if_lasted(self, began: float) -> None:
         if time.monotonic() - began >= _HEALTHY_SECONDS:
@@ -35,6 +43,7 @@ class Failures:
 
     def reset(self) -> None:
         self._count = 0
+        self._failing_seconds = 0.0
 
     def pause(self) -> int:
         """The seconds until the next attempt. They double with each failure."""

@@ -246,7 +246,7 @@ class Holder(ABC):
                 log.exception("the work with token %d has failed", term.token)
                 term._failures.reset_if_lasted(began)
                 term._stop_failed = not term.valid()
-                if not term._stop_failed and term._failures.add():
+                if not term._stop_failed and term._failures.add(time.monotonic() - began):
                     self._keeps_failing(term)
             term.sleep(term._failures.pause())
         term._stopped = True

@@ -1,14 +1,18 @@
 package io.groupmembership.protocol.client;
 
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * Counts how often work has failed in a row. An attempt that lasts five minutes ends the streak. So do ten minutes
  * without a failure: that outlasts the other members' first terms, but not the time until a failed member may
  * preempt.
+ *
+ * @param failingNanos how long the attempts and the pauses between them have taken since the work last moved
+ * @param shouldMove whether it is time to let another member try
  */
-record FailureStreak(int count, long lastNanos) {
-    static final FailureStreak NONE = new FailureStreak(0, 0);
+record FailureStreak(int count, long lastNanos, long failingNanos, boolean shouldMove) {
+    static final FailureStreak NONE = new FailureStreak(0, 0, 0, false);
 
     private static final int THRESHOLD = 3;
     private static final long MAX_BACKOFF_SECONDS = 30;
@@ -16,12 +20,21 @@ record FailureStreak(int count, long lastNanos) {
     private static final Duration HEALTHY_AFTER = Duration.ofMinutes(5);
     private static final Duration RESET_AFTER = Duration.ofMinutes(10);
 
+    /** Each move of the lead also stops the healthy jobs, so work that fails everywhere must move it rarely. */
+    private static final Set<Integer> MOVES_AT = Set.of(3, 6, 12, 24);
+
+    /** With one more pause and attempt, work that keeps failing moves within 15 minutes. */
+    private static final Duration MOVES_AFTER = Duration.ofMinutes(9);
+
     FailureStreak afterAttempt(long lastedNanos) {
         return lastedNanos < HEALTHY_AFTER.toNanos() ? this : NONE;
     }
 
-    FailureStreak plusOne(long nowNanos) {
-        return new FailureStreak(nowNanos - lastNanos < RESET_AFTER.toNanos() ? count + 1 : 1, nowNanos);
+    FailureStreak plusOne(long lastedNanos, long nowNanos) {
+        FailureStreak before = nowNanos - lastNanos < RESET_AFTER.toNanos() ? this : NONE;
+        long failing = before.failingNanos + before.backoff().toNanos() + lastedNanos;
+        boolean moves = MOVES_AT.contains(before.count + 1) || failing >= MOVES_AFTER.toNanos();
+        return new FailureStreak(before.count + 1, nowNanos, moves ? 0 : failing, moves);
     }
 
     /** The time until the next attempt. It doubles with each failure. */
@@ -33,13 +46,5 @@ record FailureStreak(int count, long lastNanos) {
     boolean isPersistent(long nowNanos) {
         return count >= THRESHOLD
                 && nowNanos - lastNanos < backoff().plus(RECOVERY).toNanos();
-    }
-
-    /**
-     * Whether it is time to let another member try: after 3, 6, 12, 24 failures, and so on. Each move of the lead also
-     * stops the healthy jobs, so work that fails everywhere must move it ever more rarely.
-     */
-    boolean shouldMove() {
-        return count % THRESHOLD == 0 && Integer.bitCount(count / THRESHOLD) == 1;
     }
 }

@@ -278,7 +278,7 @@ public final class Shards implements AutoCloseable {
         if (!invokeHandler(() -> handler.stop(shard), "stop", shard)) {
             started.put(shard, token);
         }
-        retries.put(shard, new Retry(token, failures.plusOne(System.nanoTime())));
+        retries.put(shard, new Retry(token, failures.plusOne(0, System.nanoTime())));
     }
 
     /**

@@ -93,12 +93,13 @@ final class WorkThread {
             failures = term.isValid() ? FailureStreak.NONE : failures.afterAttempt(System.nanoTime() - beganNanos);
         } catch (Exception | Error e) {
             LOG.log(Level.ERROR, "the work with token " + term.token() + " has failed", e);
-            failures = failures.afterAttempt(System.nanoTime() - beganNanos);
+            long lastedNanos = System.nanoTime() - beganNanos;
+            failures = failures.afterAttempt(lastedNanos);
             stopFailed = !term.isValid();
             if (stopFailed) {
                 return;
             }
-            failures = failures.plusOne(System.nanoTime());
+            failures = failures.plusOne(lastedNanos, System.nanoTime());
             if (failures.shouldMove()) {
                 onKeepsFailing.run();
             }

@@ -50,6 +50,11 @@ class LintersIT {
     }
 
     @Test
+    void theGoPackagePassesItsOwnTests() throws Exception {
+        assertThat(Toolchains.run(Toolchains.GO, "go", "test", ".")).startsWith("ok");
+    }
+
+    @Test
     void thePackagesHaveNoDependencies() throws Exception {
         assertThat(Toolchains.run(Toolchains.GO, "go", "list", "-m", "all")).isEqualTo("groupmembership\n");
         assertThat(Files.readString(Toolchains.PYTHON.resolve("pyproject.toml")))
