@@ -163,7 +163,9 @@ public final class AdminRecovery {
         String late = "not done after " + DurationText.of(timeout.toMillis()) + ": " + nodeId;
         await(
                 () -> api.state(at)
-                        .filter(state -> state.recoveryEpoch() == epoch && state.leader() != null)
+                        .filter(state -> state.peerId().equals(survivor.peerId())
+                                && state.recoveryEpoch() == epoch
+                                && state.leader() != null)
                         .isPresent(),
                 deadlineNanos,
                 late + " has not started again. Start it, and it completes the recovery");

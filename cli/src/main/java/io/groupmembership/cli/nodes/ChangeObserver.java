@@ -47,7 +47,7 @@ final class ChangeObserver {
         Map<URI, RaftState> answers = new HashMap<>();
         Set<URI> known =
                 new LinkedHashSet<>(hosting.nodes().stream().map(api::url).toList());
-        fetchStates(known, answers);
+        known.forEach(node -> api.state(node).ifPresent(state -> answers.put(node, state)));
         if (answers.isEmpty()) {
             throw new CliFailure(
                     ExitCode.UNAVAILABLE,
@@ -55,13 +55,18 @@ final class ChangeObserver {
                             + known.stream().map(URI::getAuthority).collect(Collectors.joining(", ")));
         }
         // these nodes may know others
-        Set<URI> others = answers.values().stream()
+        Set<RaftState.Peer> others = answers.values().stream()
                 .flatMap(state -> state.peers().stream())
-                .map(NodePorts::adminApi)
-                .map(api::url)
-                .filter(node -> !known.contains(node))
                 .collect(Collectors.toSet());
-        fetchStates(others, answers);
+        for (RaftState.Peer peer : others) {
+            URI node = api.url(NodePorts.adminApi(peer));
+            if (!known.contains(node)) {
+                // a node of another cluster may have that address by now
+                api.state(node)
+                        .filter(state -> state.peerId().equals(peer.peerId()))
+                        .ifPresent(state -> answers.put(node, state));
+            }
+        }
         silentLinks = silentLinks(answers.values());
         Optional<Map.Entry<URI, RaftState>> leader = answers.entrySet().stream()
                 .filter(answer -> answer.getValue().role().equals("leader"))
@@ -85,12 +90,6 @@ final class ChangeObserver {
                 .distinct()
                 .sorted()
                 .toList();
-    }
-
-    private void fetchStates(Set<URI> nodes, Map<URI, RaftState> answers) {
-        for (URI node : nodes) {
-            api.state(node).ifPresent(state -> answers.put(node, state));
-        }
     }
 
     private Result toResult(URI leaderUrl, RaftState leader, Map<URI, RaftState> answers) throws IOException {

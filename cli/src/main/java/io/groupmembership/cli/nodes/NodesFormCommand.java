@@ -72,7 +72,7 @@ final class NodesFormCommand implements Callable<Integer> {
         Answer answer = api.form(node, new FormRequest(state.peerId(), clusterId, name, 0L, true, ONE_PEER))
                 .orElseThrow(() -> AdminApi.noAnswer(node));
         ApiErrors.requireSuccess(answer);
-        awaitLeader(api, node);
+        awaitLeader(api, node, state.peerId());
         output.print(
                 invocation,
                 new Formed(nodeId, name, clusterId),
@@ -81,9 +81,11 @@ final class NodesFormCommand implements Callable<Integer> {
     }
 
     /** Waits until the node has restarted its server with the new cluster and elected itself. */
-    private void awaitLeader(AdminApi api, URI node) throws InterruptedException {
+    private void awaitLeader(AdminApi api, URI node, String peerId) throws InterruptedException {
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (api.state(node).filter(state -> state.role().equals("leader")).isEmpty()) {
+        while (api.state(node)
+                .filter(state -> state.peerId().equals(peerId) && state.role().equals("leader"))
+                .isEmpty()) {
             if (System.nanoTime() - endNanos >= 0) {
                 throw new CliFailure(
                         ExitCode.UNAVAILABLE,

@@ -4,28 +4,38 @@ import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.raft.ratis.FirstAnswerTimeout;
 import io.groupmembership.node.raft.ratis.LogPositionService;
+import io.groupmembership.node.raft.ratis.RecipientPatch;
 import io.groupmembership.protocol.tls.ReloadingTls;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +47,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests to a node share one stream, and are answered in order. A request fails once the oldest unanswered one has
  * waited for its timeout, so further requests to a silent node fail at once. A silent connection is kept for
- * {@value #SILENCE_TIMEOUT_MILLIS} ms, because setting it up may take longer than a request can wait. After it has
- * ended, requests fail for {@value #RECONNECT_DELAY_MILLIS} ms: otherwise each read would connect to a node that is
- * down or too old to answer.
+ * {@value #SILENCE_TIMEOUT_MILLIS} ms, because setting it up may take longer than a request can wait, and twice as long
+ * if the previous one never answered. After it has ended, requests fail for {@value #RECONNECT_DELAY_MILLIS} ms:
+ * otherwise each read would connect to a node that is down or too old to answer.
+ *
+ * <p>A stream names the peer that it is meant for, and any other node refuses it ({@link RecipientPatch}). Older nodes
+ * don't check that, so their answers pass through {@link AnonymousAnswers}.
  */
 public final class LogPositionClient implements AutoCloseable {
     private static final long SWEEP_MILLIS = 50;
@@ -51,10 +64,13 @@ public final class LogPositionClient implements AutoCloseable {
             .setFullMethodName("groupmembership.Peers/Padding")
             .build();
 
+    private record Target(RaftPeerId id, String address) {}
+
     private final byte[] groupId;
     private final LongSupplier silenceTimeoutNanos;
     private final @Nullable SslContext tls;
-    private final Map<String, PeerStream> streams = new ConcurrentHashMap<>();
+    private final Map<Target, PeerStream> streams = new ConcurrentHashMap<>();
+    private final AnonymousAnswers<Target> anonymous = new AnonymousAnswers<>();
     private final Thread sweeper = Thread.ofVirtual().name("peer-questions").unstarted(this::failOverdue);
 
     private final Semaphore requestSent = new Semaphore(0);
@@ -94,11 +110,14 @@ public final class LogPositionClient implements AutoCloseable {
     }
 
     private PeerStream streamTo(RaftPeer peer) {
-        PeerStream stream = streams.get(peer.getAddress());
+        Target target = new Target(peer.getId(), peer.getAddress());
+        PeerStream stream = streams.get(target);
         if (stream == null || stream.isReplaceable()) {
             stream = streams.compute(
-                    peer.getAddress(),
-                    (address, known) -> known == null || known.isReplaceable() ? new PeerStream(address) : known);
+                    target,
+                    (_, known) -> known == null || known.isReplaceable()
+                            ? new PeerStream(target, known == null || known.hasAnswered ? 1 : 2)
+                            : known);
         }
         return stream;
     }
@@ -133,24 +152,37 @@ public final class LogPositionClient implements AutoCloseable {
 
     /** The requests to one node, and their stream. */
     private final class PeerStream implements StreamObserver<byte[]> {
+        private final Target target;
+        private final int firstAnswerFactor;
         private final ManagedChannel channel;
+        private final ClientCall<byte[], byte[]> call;
+        private final AtomicReference<Metadata> answerHeaders = new AtomicReference<>(new Metadata());
         private final StreamObserver<byte[]> requests;
         private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
         private volatile @Nullable Throwable endedBy;
         private volatile long endedNanos;
+        private volatile boolean hasAnswered;
 
         private record PendingRequest(long sinceNanos, long timeoutNanos, CompletableFuture<LogPosition> answer) {}
 
-        private PeerStream(String address) {
-            NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
+        private PeerStream(Target target, int firstAnswerFactor) {
+            this.target = target;
+            this.firstAnswerFactor = firstAnswerFactor;
+            NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target.address())
                     .proxyDetector(_ -> null)
                     .disableRetry()
                     .directExecutor();
             channel = tls == null
                     ? builder.usePlaintext().build()
                     : builder.sslContext(tls).build();
-            requests = ClientCalls.asyncBidiStreamingCall(
-                    channel.newCall(LogPositionService.POSITIONS, CallOptions.DEFAULT), this);
+            Metadata headers = new Metadata();
+            headers.put(RecipientPatch.HEADER, target.id().toByteString().toByteArray());
+            call = ClientInterceptors.intercept(
+                            channel,
+                            MetadataUtils.newAttachHeadersInterceptor(headers),
+                            MetadataUtils.newCaptureMetadataInterceptor(answerHeaders, new AtomicReference<>()))
+                    .newCall(LogPositionService.POSITIONS, CallOptions.DEFAULT);
+            requests = ClientCalls.asyncBidiStreamingCall(call, this);
         }
 
         private synchronized CompletableFuture<LogPosition> request(long timeoutNanos) {
@@ -201,13 +233,17 @@ public final class LogPositionClient implements AutoCloseable {
                         .toList();
             }
             late.forEach(one -> one.answer().completeExceptionally(Status.DEADLINE_EXCEEDED.asException()));
-            if (silenceNanos > silenceTimeoutNanos.getAsLong()) {
+            if (silenceNanos > (hasAnswered ? 1 : firstAnswerFactor) * silenceTimeoutNanos.getAsLong()) {
                 end(Status.DEADLINE_EXCEEDED);
             }
         }
 
         @Override
         public void onNext(byte[] bytes) {
+            hasAnswered = true;
+            if (!Objects.requireNonNull(answerHeaders.get()).containsKey(RecipientPatch.HEADER)) {
+                endIfAnotherPeerSharesTheNode();
+            }
             PendingRequest request;
             synchronized (this) {
                 request = waiting.poll();
@@ -220,6 +256,17 @@ public final class LogPositionClient implements AutoCloseable {
             } catch (CorruptDataException e) {
                 request.answer().completeExceptionally(e);
             }
+        }
+
+        /** Ends both streams, because either may be the one that has reached the wrong node. */
+        private void endIfAnotherPeerSharesTheNode() {
+            SocketAddress from = Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            anonymous.onAnswer(target, from, System.nanoTime()).ifPresent(other -> {
+                Status reason = Status.UNAVAILABLE.withDescription(
+                        "the node at " + from + " answers for both " + target.id() + " and " + other.id());
+                end(reason);
+                Objects.requireNonNull(streams.get(other)).end(reason);
+            });
         }
 
         private void end(Status reason) {

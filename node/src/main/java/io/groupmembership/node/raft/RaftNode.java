@@ -31,6 +31,7 @@ import io.groupmembership.node.raft.progress.ProgressWatchdog;
 import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.ratis.ClientReconnector;
 import io.groupmembership.node.raft.ratis.InboundReachability;
+import io.groupmembership.node.raft.ratis.ThreadSupervisor;
 import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.FormatGate;
 import io.groupmembership.node.raft.replica.RaftStatus;
@@ -285,6 +286,10 @@ public final class RaftNode implements Replica {
                 Duration.ZERO,
                 CapacityPoller.PERIOD,
                 new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability));
+        PeriodicJobs.schedule(
+                checks,
+                ThreadSupervisor.PERIOD,
+                new ThreadSupervisor(division, what -> new StateMachineCallbacks().onFatalError(what, null)));
         catchUp(commit);
         PeriodicJobs.schedule(checks, Duration.ofMillis(VolumeSupervisor.PERIOD_MILLIS), this::checkVolumeOrStop);
     }

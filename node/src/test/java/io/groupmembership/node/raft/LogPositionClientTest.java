@@ -2,8 +2,12 @@ package io.groupmembership.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
+import io.groupmembership.node.raft.configuration.StuckPeer;
 import io.groupmembership.node.raft.ratis.LogPositionService;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -92,6 +96,31 @@ class LogPositionClientTest {
 
         assertThat(patient.get(10, TimeUnit.SECONDS).term()).isEqualTo(2);
         assertThat(streams).hasValue(1);
+    }
+
+    @Test
+    void anOlderNodeCountsForOnlyOnePeer() throws Exception {
+        try (StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_8))) {
+            RaftPeer first = RaftPeers.peer(older.peer());
+            RaftPeer second = RaftPeer.newBuilder(first).setId("another").build();
+
+            assertThat(positions.request(first, LONG)).succeedsWithin(LONG);
+            assertThatThrownBy(() -> positions.request(second, LONG).join()).hasMessageContaining("answers for both");
+
+            await("the first peer counts again on a new connection")
+                    .ignoreExceptions()
+                    .until(() -> positions.request(first, LONG).join().formats().known() == 8);
+        }
+    }
+
+    @Test
+    void anOlderNodesAddressCanPassToAnotherPeer() {
+        AnonymousAnswers<String> answers = new AnonymousAnswers<>();
+        InetSocketAddress from = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+
+        assertThat(answers.onAnswer("a", from, 0)).isEmpty();
+        assertThat(answers.onAnswer("b", from, Duration.ofSeconds(5).toNanos())).contains("a");
+        assertThat(answers.onAnswer("b", from, Duration.ofSeconds(6).toNanos())).isEmpty();
     }
 
     @Test

@@ -3,9 +3,12 @@ package io.groupmembership.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeMetadata;
+import io.groupmembership.node.raft.configuration.StuckPeer;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.NodePorts;
@@ -113,12 +116,7 @@ class PeerResetTest {
         removeWhileDownAndRestart().reset(remaining, 0);
         RaftNode successor = start("demo-2");
 
-        try (LogLines log = LogLines.of("org.apache.ratis.grpc.server.GrpcLogAppender")) {
-            CompletableFuture<RaftState> change = admit(third.self());
-            String refusal = "this node is " + successor.self().peerId();
-            Awaitility.await()
-                    .until(() -> change.isDone() || log.all().stream().anyMatch(line -> line.contains(refusal)));
-        }
+        assertThatThrownBy(() -> admit(third.self()).join()).hasMessageContaining("no other peer has its address");
 
         assertThat(leader.status().state().peers()).isEqualTo(remaining);
         assertThat(successor.status().state().lastLogIndex()).isNegative();
@@ -141,12 +139,11 @@ class PeerResetTest {
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("MiB more");
 
-        // this peer never catches up, because another one has its address
-        RaftState.Peer at = removed.self();
-        var _ = admit(
-                new RaftState.Peer("demo-3." + UUID.randomUUID(), at.address(), at.clientAddress(), at.adminAddress()));
-        Awaitility.await().until(() -> leader.knownFollowers().containsKey("demo-3"));
-        assertThatThrownBy(() -> removed.reset(remaining, 0)).hasMessageContaining("the configuration is changing");
+        try (StuckPeer stuck = new StuckPeer(FormatSupport.upTo(FormatLevel.LATEST))) {
+            var _ = admit(stuck.peer());
+            Awaitility.await().until(() -> leader.knownFollowers().containsKey("node-9"));
+            assertThatThrownBy(() -> removed.reset(remaining, 0)).hasMessageContaining("the configuration is changing");
+        }
 
         stop("demo-1");
         assertThatThrownBy(() -> removed.reset(remaining, 0)).hasMessageContaining("no majority");

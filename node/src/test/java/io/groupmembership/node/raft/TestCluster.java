@@ -1,6 +1,8 @@
 package io.groupmembership.node.raft;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.NodeRecord;
@@ -98,6 +100,14 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Makes the others look for a node at another host. It still listens on 127.0.0.1. */
+    void announce(String nodeId, String host) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        JsonNode file = json.valueToTree(cluster);
+        ((ObjectNode) file.get("nodes").get(nodeIds().indexOf(nodeId))).put("host", host);
+        Files.write(directory.resolve("cluster.json"), json.writeValueAsBytes(file));
+    }
+
     ClusterFile.Node member(String nodeId) {
         return cluster.node(nodeId).orElseThrow();
     }
@@ -111,9 +121,15 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public RaftNode start(String nodeId, OptionalInt maxFormatLevel) {
-        NodeIdentity identity = NodeIdentity.load(nodeId, directory.resolve("cluster.json"), directory.resolve(nodeId));
+        NodeIdentity saved = NodeIdentity.load(nodeId, directory.resolve("cluster.json"), directory.resolve(nodeId));
         RaftNode node = new RaftNode(
-                identity,
+                new NodeIdentity(
+                        saved.dataDirectory(),
+                        "127.0.0.1",
+                        saved.cluster(),
+                        saved.self(),
+                        saved.volume(),
+                        saved.restored()),
                 new Settings(nodeId, directory, electionTimeout, requestTimeout, maxFormatLevel),
                 tls.apply(nodeId),
                 (code, line) -> {

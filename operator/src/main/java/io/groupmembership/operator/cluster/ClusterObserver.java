@@ -207,6 +207,7 @@ final class ClusterObserver {
         ClusterNames names = ClusterNames.of(ClusterKey.of(cluster));
         List<PersistentVolumeClaim> pvcs = pvcs(names);
         List<NodeObservation> nodes = nodes(
+                names,
                 new NodeAdminClient(http),
                 pods,
                 new OutdatedPodDetector(statefulSet, revision -> revision(names, revision)));
@@ -344,17 +345,17 @@ final class ClusterObserver {
     }
 
     private static List<NodeObservation> nodes(
-            NodeAdminClient admin, Map<String, Pod> pods, OutdatedPodDetector templates) {
+            ClusterNames names, NodeAdminClient admin, Map<String, Pod> pods, OutdatedPodDetector templates) {
         // send all requests before waiting for a response
         List<StateRequest> requests = pods.values().stream()
                 .map(pod -> new StateRequest(pod, requestState(admin, pod)))
                 .toList();
-        return requests.stream().map(one -> node(one, templates)).toList();
+        return requests.stream().map(one -> node(names, one, templates)).toList();
     }
 
     private record StateRequest(Pod pod, CompletableFuture<Optional<RaftState>> answer) {}
 
-    private static NodeObservation node(StateRequest request, OutdatedPodDetector templates) {
+    private static NodeObservation node(ClusterNames names, StateRequest request, OutdatedPodDetector templates) {
         Pod pod = request.pod;
         String name = pod.getMetadata().getName();
         return new NodeObservation(
@@ -364,7 +365,7 @@ final class ClusterObserver {
                 pod.getMetadata().getDeletionTimestamp() != null,
                 templates.isOutdated(pod),
                 stuckReason(pod),
-                request.answer.join().filter(state -> state.nodeId().equals(name)),
+                request.answer.join().filter(state -> names.isStateOf(name, state)),
                 Optional.ofNullable(pod.getSpec().getNodeName()));
     }
 

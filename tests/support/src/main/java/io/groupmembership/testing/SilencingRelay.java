@@ -3,6 +3,7 @@ package io.groupmembership.testing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -15,22 +16,27 @@ import java.util.concurrent.atomic.AtomicInteger;
  * their end. A client sees the same if a machine or a load balancer vanishes without a reset.
  */
 public final class SilencingRelay implements AutoCloseable {
-    private final ServerSocket listening = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
+    private final ServerSocket listening = new ServerSocket();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicInteger accepted = new AtomicInteger();
-    private final int serverPort;
+    private volatile int serverPort;
 
     /** The connections up to this number are silent. */
     private volatile int lastSilent;
 
     private volatile Duration answerDelay = Duration.ZERO;
 
-    private SilencingRelay(int serverPort) throws IOException {
+    private SilencingRelay(InetSocketAddress at, int serverPort) throws IOException {
+        listening.bind(at, 128);
         this.serverPort = serverPort;
     }
 
     public static SilencingRelay to(int serverPort) throws IOException {
-        SilencingRelay relay = new SilencingRelay(serverPort);
+        return from(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), serverPort);
+    }
+
+    public static SilencingRelay from(InetSocketAddress at, int serverPort) throws IOException {
+        SilencingRelay relay = new SilencingRelay(at, serverPort);
         Thread.ofVirtual().start(relay::accept);
         return relay;
     }
@@ -42,6 +48,11 @@ public final class SilencingRelay implements AutoCloseable {
     /** How many connections clients have opened. */
     public int connections() {
         return accepted.get();
+    }
+
+    /** Sends new connections to another port. The open ones stay as they are, as after a change in DNS. */
+    public void redirect(int newServerPort) {
+        serverPort = newServerPort;
     }
 
     /** New connections still work. */

@@ -76,7 +76,8 @@ record NewPeerCheck(RaftNode raft) {
             if (System.nanoTime() - deadlineNanos >= 0) {
                 throw new UnavailableException(
                         nodeId + " accepts connections at " + peer.address() + ", but does not answer " + leaderId
-                                + ": check that it was formed for this cluster, and its TLS settings",
+                                + ": check its TLS settings, that it was formed for this cluster, and that no other peer has"
+                                + " its address",
                         false);
             }
             NewPeerPortCheck.sleepBeforeRetry();

@@ -51,7 +51,7 @@ final class GrpcCallExecutors implements ServerCallExecutorSupplier, ClientInter
 
     @Override
     public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
-        builder.intercept(this);
+        builder.intercept(this, new ReplierPatch());
     }
 
     @Override

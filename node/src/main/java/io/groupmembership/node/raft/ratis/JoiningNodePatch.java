@@ -3,7 +3,6 @@ package io.groupmembership.node.raft.ratis;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -49,7 +48,7 @@ final class JoiningNodePatch implements ServerInterceptor {
             public void onMessage(Q message) {
                 if (message instanceof RequestVoteRequestProto request) {
                     Divisions.of(server.get(), request.getServerRequest())
-                            .ifPresent(division -> startVoting(division, request.getServerRequest()));
+                            .ifPresent(JoiningNodePatch.this::startVoting);
                 }
                 super.onMessage(
                         message instanceof AppendEntriesRequestProto request
@@ -60,10 +59,8 @@ final class JoiningNodePatch implements ServerInterceptor {
         };
     }
 
-    private void startVoting(RaftServer.Division division, RaftRpcRequestProto request) {
-        // the request may be meant for an earlier peer at this address
-        if (!isStarting(division)
-                || !request.getReplyId().equals(division.getId().toByteString())) {
+    private void startVoting(RaftServer.Division division) {
+        if (!isStarting(division)) {
             return;
         }
         // Ratis holds this lock when an append starts the node

@@ -166,11 +166,12 @@ final class PatchedAppender extends GrpcLogAppender {
             while (isRunning()) {
                 policy.setTimeoutFactor(ElectionTimeout.factor(getServer()));
                 long stored = getFollower().getMatchIndex();
-                if (policy.checkReconnect(
+                boolean isDead = policy.checkReconnect(
                         Duration.ofMillis(getFollower().getLastRpcResponseTime().elapsedTimeMs()),
                         stored + snapshots.acknowledgedChunks(),
                         stored < getRaftLog().getFlushIndex(),
-                        System.nanoTime())) {
+                        System.nanoTime());
+                if (peers().takeMisdirection(getFollowerId()) || isDead) {
                     peers().reconnect(getFollowerId());
                 }
                 checkStagingTimeout();

@@ -38,7 +38,7 @@ public final class PatchedGrpcTransport implements RpcType {
             NettyServerBuilder server = builder.keepAliveTime(1, TimeUnit.MINUTES)
                     .callExecutor(GrpcCallExecutors.INSTANCE)
                     .addStreamTracerFactory(transfers);
-            return types.contains(GrpcServices.Type.SERVER)
+            NettyServerBuilder patched = types.contains(GrpcServices.Type.SERVER)
                     ? LogPositionService.addTo(
                             server.intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
@@ -47,10 +47,10 @@ public final class PatchedGrpcTransport implements RpcType {
                                     .intercept(new FirstEntryCommitPatch())
                                     .intercept(new PartialSnapshotCleaner(replies::server))
                                     // later ones run first, so those above check a chunk after its wait
-                                    .intercept(new EarlySnapshotPatch(replies::server))
-                                    .intercept(new RecipientPatch(replies::server)),
+                                    .intercept(new EarlySnapshotPatch(replies::server)),
                             replies::server)
                     : server;
+            return patched.intercept(new RecipientPatch(replies::server));
         });
         return new Factory(parameters, replies, transfers);
     }

@@ -65,7 +65,8 @@ public final class PatchedServerRpc implements GrpcServices {
         // the short timeout of the first election is also how long a candidate waits for the answers
         division.ifPresent(RatisInternals::endFirstElection);
         int factor = division.map(ElectionTimeout::factor).orElse(1);
-        if (votes.checkReconnect(peer, factor, node.startingNanos(), System.nanoTime())) {
+        boolean isSilent = votes.checkReconnect(peer, factor, node.startingNanos(), System.nanoTime());
+        if (takeMisdirection(peer) || isSilent) {
             reconnect(peer);
         }
         RequestVoteReplyProto reply = grpc.requestVote(request);
@@ -78,6 +79,11 @@ public final class PatchedServerRpc implements GrpcServices {
     /** Returns the peers that did not answer this node's last request for votes. */
     public Set<RaftPeerId> silentVoters() {
         return votes.silentPeers();
+    }
+
+    /** Whether a connection to the peer has led to another one, since this was last asked. */
+    boolean takeMisdirection(RaftPeerId peer) {
+        return ReplierPatch.takeMisdirection(replies.server().getId(), peer);
     }
 
     /** Replaces the connection for all further requests. */

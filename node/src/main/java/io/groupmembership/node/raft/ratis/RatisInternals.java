@@ -5,7 +5,9 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
@@ -45,6 +47,13 @@ final class RatisInternals {
     private static final Method END_FIRST_ELECTION = method("RaftServerImpl", "setFirstElection", Object.class);
     private static final Method ROLE = method("RaftServerImpl", "getRole");
     private static final Method PAUSE_ELECTIONS = method("RoleInfo", "setLeaderElectionPause", boolean.class);
+    private static final Field ELECTIONS_PAUSED = field(ROLE.getReturnType(), "pauseLeaderElection");
+    private static final Field ELECTION_TIMER = field(ROLE.getReturnType(), "followerState");
+    private static final Field ELECTION = field(ROLE.getReturnType(), "leaderElection");
+    private static final Field ELECTION_THREAD =
+            field(method("LeaderElection", "run").getDeclaringClass(), "daemon");
+    private static final Field LOG_WRITER = field(SegmentedRaftLog.class, "fileLogWorker");
+    private static final Field LOG_EXECUTOR = field(LOG_WRITER.getType(), "workerThreadExecutor");
     private static final Method IS_RUNNING = method("LeaderStateImpl", "isRunning");
     private static final Method APPENDER = method("LeaderStateImpl", "getLogAppender", RaftPeerId.class);
     private static final Method REMOVE_APPENDERS = method("LeaderStateImpl", "stopAndRemoveSenders", Collection.class);
@@ -100,6 +109,29 @@ final class RatisInternals {
     /** While elections are paused, a node whose timer expires becomes a candidate, but asks for no votes. */
     static void pauseElections(RaftServer.Division division, boolean paused) {
         call(PAUSE_ELECTIONS, call(ROLE, division), paused);
+    }
+
+    static boolean areElectionsPaused(RaftServer.Division division) {
+        return ((AtomicBoolean) read(ELECTIONS_PAUSED, call(ROLE, division))).get();
+    }
+
+    /** Returns the thread that makes a follower a candidate. A joining node has none. */
+    static Optional<Thread> electionTimer(RaftServer.Division division) {
+        return ofRole(ELECTION_TIMER, division).map(Thread.class::cast);
+    }
+
+    /** Returns the thread with which a candidate asks for votes. */
+    static Optional<Thread> electionThread(RaftServer.Division division) {
+        return ofRole(ELECTION, division).map(election -> (Thread) read(ELECTION_THREAD, election));
+    }
+
+    private static Optional<Object> ofRole(Field reference, RaftServer.Division division) {
+        return Optional.ofNullable(((AtomicReference<?>) read(reference, call(ROLE, division))).get());
+    }
+
+    /** Returns an executor with one thread. Its only task writes the log, until that is closed. */
+    static Executor logExecutor(RaftLog log) {
+        return (Executor) read(LOG_EXECUTOR, read(LOG_WRITER, log));
     }
 
     /** Whether the appender's leader still leads, and still uses it. */

@@ -1,11 +1,11 @@
 package io.groupmembership.node.raft.ratis;
 
+import java.util.Optional;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -14,21 +14,42 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses entries and snapshots that are meant for another peer. Ratis 3.3.0 checks only their group. So a new peer at
- * the address of an old one would acknowledge them in the old one's name, and the leader could admit a peer that no
- * longer exists.
+ * Refuses requests that are meant for another peer. Ratis 3.3.0 checks only their group. So a node at another peer's
+ * former address would acknowledge entries in that peer's name, or grant itself that peer's vote.
  */
-final class RecipientPatch implements ServerInterceptor {
+public final class RecipientPatch implements ServerInterceptor {
+    /** Names the recipient of a call whose messages don't. A node that has checked it repeats it in its answer. */
+    public static final Metadata.Key<byte[]> HEADER = Metadata.Key.of("recipient-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    /** The nodes of 0.5.0 refuse with the same words. */
+    private static final String REFUSAL = "this node is ";
+
     private final Supplier<RaftServer> server;
 
     RecipientPatch(Supplier<RaftServer> server) {
         this.server = server;
     }
 
+    static Status refusal(ByteString self, ByteString recipient) {
+        return Status.UNAVAILABLE.withDescription(REFUSAL + self.toStringUtf8() + ", not " + recipient.toStringUtf8());
+    }
+
+    static boolean isRefusal(Status status) {
+        return String.valueOf(status.getDescription()).startsWith(REFUSAL);
+    }
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+        Optional<ByteString> named = Optional.ofNullable(headers.get(HEADER)).map(ByteString::copyFrom);
+        ServerCall<Q, A> confirming = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendHeaders(Metadata answer) {
+                named.ifPresent(recipient -> answer.put(HEADER, recipient.toByteArray()));
+                super.sendHeaders(answer);
+            }
+        };
+        return new SimpleForwardingServerCallListener<>(next.startCall(confirming, headers)) {
             private boolean refused;
 
             @Override
@@ -36,18 +57,13 @@ final class RecipientPatch implements ServerInterceptor {
                 if (refused) {
                     return;
                 }
-                RaftPeerId self = server.get().getId();
-                ByteString recipient = switch (message) {
-                    case AppendEntriesRequestProto entries ->
-                        entries.getServerRequest().getReplyId();
-                    case InstallSnapshotRequestProto chunk ->
-                        chunk.getServerRequest().getReplyId();
-                    default -> self.toByteString();
-                };
-                refused = !recipient.equals(self.toByteString());
+                ByteString self = server.get().getId().toByteString();
+                ByteString recipient = named.or(
+                                () -> MessageHeaders.ofRequest(message).map(RaftRpcRequestProto::getReplyId))
+                        .orElse(self);
+                refused = !recipient.equals(self);
                 if (refused) {
-                    String reason = "this node is " + self + ", not " + recipient.toStringUtf8();
-                    call.close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
+                    call.close(refusal(self, recipient), new Metadata());
                 } else {
                     super.onMessage(message);
                 }

@@ -17,11 +17,11 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /** A new peer of any release: it says which format levels it knows, and never catches up. */
-final class StuckPeer implements AutoCloseable {
+public final class StuckPeer implements AutoCloseable {
     private final String peerId = "node-9." + UUID.randomUUID();
     private final Server server;
 
-    StuckPeer(FormatSupport formats) throws IOException {
+    public StuckPeer(FormatSupport formats) throws IOException {
         byte[] position = new LogPosition(
                         List.of(),
                         0,
@@ -41,7 +41,7 @@ final class StuckPeer implements AutoCloseable {
                 .start();
     }
 
-    RaftState.Peer peer() {
+    public RaftState.Peer peer() {
         String address = "127.0.0.1:" + server.getPort();
         return new RaftState.Peer(peerId, address, address, address);
     }

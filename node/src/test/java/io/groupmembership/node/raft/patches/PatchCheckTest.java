@@ -23,8 +23,8 @@ class PatchCheckTest {
     private static final Pattern CHECK = Pattern.compile("`([a-z-]+)` \\(`(\\w+)`\\)");
 
     /** The classes of {@code raft.ratis} that only serve the patches. */
-    private static final Set<String> SUPPORT =
-            Set.of("package-info", "Divisions", "PatchedGrpcTransport", "RatisInternals", "TransportHooks");
+    private static final Set<String> SUPPORT = Set.of(
+            "package-info", "Divisions", "MessageHeaders", "PatchedGrpcTransport", "RatisInternals", "TransportHooks");
 
     private record Row(String patch, String checks) {}
 

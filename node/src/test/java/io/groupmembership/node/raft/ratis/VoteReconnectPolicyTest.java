@@ -20,12 +20,15 @@ class VoteReconnectPolicyTest {
     }
 
     @Test
-    void aPeerThatDoesNotAnswerIsReachedAnewEachSecond() {
-        assertThat(requestAt(0)).isFalse();
-        assertThat(requestAt(900)).isFalse();
-        assertThat(requestAt(1_100)).isTrue();
-        assertThat(requestAt(1_900)).isFalse();
-        assertThat(requestAt(2_100)).isTrue();
+    void eachNewConnectionToASilentPeerGetsMoreTimeUpToFourSeconds() {
+        assertThat(LongStream.rangeClosed(0, 15).filter(second -> requestAt(1_000 * second)))
+                .containsExactly(1L, 3L, 7L, 11L, 15L);
+
+        unanswered.onReply(NODE);
+
+        assertThat(requestAt(20_000)).isFalse();
+        assertThat(requestAt(20_900)).isFalse();
+        assertThat(requestAt(21_100)).isTrue();
     }
 
     @Test
@@ -39,11 +42,11 @@ class VoteReconnectPolicyTest {
 
     @Test
     void aStartingNodeWaitsLongerEachTimeButOnlyForHalfAMinute() {
-        assertThat(LongStream.rangeClosed(0, 33).filter(second -> {
+        assertThat(LongStream.rangeClosed(0, 39).filter(second -> {
                     long nanos = Duration.ofSeconds(second).toNanos();
                     return unanswered.checkReconnect(NODE, 1, nanos, nanos);
                 }))
-                .containsExactly(1L, 2L, 4L, 8L, 16L, 26L, 31L, 32L, 33L);
+                .containsExactly(1L, 3L, 7L, 14L, 24L, 31L, 35L, 39L);
     }
 
     @Test

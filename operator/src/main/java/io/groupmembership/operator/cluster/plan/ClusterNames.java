@@ -103,6 +103,15 @@ public record ClusterNames(String namespace, String name) {
                 .toList();
     }
 
+    /**
+     * Whether this node has sent the state. Kubernetes may still report an address that another node has by now, even
+     * one with the same name in another namespace.
+     */
+    public boolean isStateOf(String nodeId, RaftState state) {
+        RaftState.Peer self = state.self();
+        return state.nodeId().equals(nodeId) && (self == null || self.address().startsWith(host(nodeId) + ":"));
+    }
+
     /** A node as a peer of the Raft group. */
     RaftState.Peer peer(String peerId) {
         return PORTS.peer(peerId, host(nodeId(peerId)));
