@@ -62,6 +62,11 @@ void install(const char *path);
 // Waits until the sidecar answers at this port on loopback. False if it never does.
 bool await_sidecar(int port);
 
+// ---- listen.c
+
+// Opens this port on loopback, and runs the sidecar, which inherits it. Returns the sidecar's exit code.
+int run_listening(int port, char **command);
+
 // ---- event.c
 
 // The member's state, as in an event of /v1/self.

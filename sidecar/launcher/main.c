@@ -84,6 +84,9 @@ int main(int count, char **arguments) {
     if (count >= 5 && strcmp(arguments[1], "--for-agent") == 0 && strcmp(arguments[3], "--") == 0) {
         run_for_agent(atoi(arguments[2]), arguments + 4);
     }
+    if (count >= 5 && strcmp(arguments[1], "--listen") == 0 && port_of(arguments[2]) != 0 && strcmp(arguments[3], "--") == 0) {
+        return run_listening(port_of(arguments[2]), arguments + 4);
+    }
     if (count == 3 && strcmp(arguments[1], "--supervise") == 0) {
         supervise(atoi(arguments[2]));
     }
@@ -94,7 +97,8 @@ int main(int count, char **arguments) {
           "       gm-launcher --for-agent FD -- COMMAND   run COMMAND once, for gm join\n"
           "       gm-launcher --supervise FD              say goodbye if that agent is killed\n"
           "       gm-launcher --install FILE              copy this program; --await may follow\n"
-          "       gm-launcher --await PORT                wait until the sidecar at 127.0.0.1:PORT answers\n",
+          "       gm-launcher --await PORT                wait until the sidecar at 127.0.0.1:PORT answers\n"
+          "       gm-launcher --listen PORT -- COMMAND    open 127.0.0.1:PORT, and run the sidecar, which inherits it\n",
           stderr);
     return EXIT_USAGE;
 }

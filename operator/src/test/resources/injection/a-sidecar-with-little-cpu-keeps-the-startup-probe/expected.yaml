@@ -8,6 +8,17 @@
 - op: remove
   path: /spec/initContainers/0/resources/requests
 - op: add
+  path: /spec/initContainers/0/command
+  value:
+  - /app/gm-launcher
+  - --listen
+  - "7117"
+  - --
+  - java
+  - '@/app/jvm.args'
+  - -jar
+  - /app/sidecar.jar
+- op: add
   path: /spec/initContainers/0/startupProbe
   value:
     failureThreshold: 2147483647

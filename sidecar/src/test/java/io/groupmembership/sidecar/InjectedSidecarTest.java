@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -161,6 +162,54 @@ class InjectedSidecarTest extends AgentProcesses {
     }
 
     @Test
+    void aRequestWaitsAtTheLaunchersPortUntilTheSidecarAnswers() throws Exception {
+        node.onJoinAdmit(17, 3).onJoinAdmit(2, 1).onJoinAdmit(3, 2);
+        Path paused = Files.createFile(directory.resolve("paused"));
+        Process launcher = pausedBehindLauncher(paused);
+        try (Socket early = new Socket(InetAddress.ofLiteral("127.0.0.1"), localPort)) {
+            early.getOutputStream().write("GET /v1/self HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            Files.delete(paused);
+
+            early.setSoTimeout(20_000);
+            assertThat(statusLine(early)).isEqualTo("HTTP/1.1 200");
+        }
+
+        // the port and the log also outlast a start in another cluster
+        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+        awaitSaid("admitted payments/a incarnation 3");
+        assertThat(self(localPort)).contains("\"incarnation\":3");
+        signal(launcher, "TERM");
+        assertThat(exitCode(launcher)).isZero();
+        assertThat(node.seen("DELETE")).isNotEmpty();
+    }
+
+    @Test
+    void theLauncherEndsASidecarThatHasNoSignalHandlerYet() throws Exception {
+        Process launcher = pausedBehindLauncher(Files.createFile(directory.resolve("paused")));
+
+        signal(launcher, "TERM");
+
+        assertThat(exitCode(launcher)).isEqualTo(128 + 15);
+    }
+
+    /** Java starts only once the file is gone. */
+    private Process pausedBehindLauncher(Path file) throws IOException {
+        String script = "while [ -e \"$0\" ]; do sleep 0.1; done; exec \"$@\"";
+        Process launcher = agentInPod(
+                true,
+                launcherProgram,
+                "--listen",
+                Integer.toString(localPort),
+                "--",
+                "sh",
+                "-c",
+                script,
+                file.toString());
+        await().until(() -> launcher.children().findAny().isPresent());
+        return launcher;
+    }
+
+    @Test
     void theReadinessProbeWaitsForTheJoin() throws IOException {
         agentInPod(true);
         await().until(() -> !node.seen("POST").isEmpty());
@@ -198,12 +247,13 @@ class InjectedSidecarTest extends AgentProcesses {
         return new String(probe.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.US_ASCII);
     }
 
-    private Process agentInPod(boolean isInjected) throws IOException {
-        prefix = List.of(
+    private Process agentInPod(boolean isInjected, String... parent) throws IOException {
+        prefix = new ArrayList<>(List.of(parent));
+        prefix.addAll(List.of(
                 "env",
                 "GM_POD_UID=" + UUID.randomUUID(),
                 "GM_WHEN_REPLACED=wait",
-                "GROUPMEMBERSHIP_INJECTED=" + (isInjected ? "true" : ""));
+                "GROUPMEMBERSHIP_INJECTED=" + (isInjected ? "true" : "")));
         String heartbeats = "127.0.0.1:" + heartbeatPort;
         return agent(
                 "--listen", "127.0.0.1:" + localPort, "--heartbeat-address", heartbeats, "--probe-listen", heartbeats);

@@ -5,6 +5,7 @@ import io.groupmembership.sidecar.cluster.Closeables;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PushbackInputStream;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -88,11 +89,21 @@ final class HttpListener implements Closeable {
         this.maxConnections = maxConnections;
         this.responseTimeout = responseTimeout;
         this.handler = handler;
-        this.listening = new ServerSocket();
-        listening.setReuseAddress(true);
-        listening.bind(address, BACKLOG);
+        this.listening = listenAt(address);
         listening.setSoTimeout((int) EXPIRY_INTERVAL.toMillis());
         daemon(this::accept, "http").start();
+    }
+
+    private static ServerSocket listenAt(InetSocketAddress address) throws IOException {
+        ServerSocket socket = new ServerSocket();
+        try {
+            socket.setReuseAddress(true);
+            socket.bind(address, BACKLOG);
+            return socket;
+        } catch (BindException e) {
+            socket.close();
+            return InheritedServerSocket.at(address).orElseThrow(() -> e);
+        }
     }
 
     InetSocketAddress address() {

@@ -32,6 +32,10 @@ record AnnotationDescription(String name, String value, String meaning) {
                     "`none`, `joined` or `member`",
                     "With `joined`, the pod is ready only from its first join on. With `member`, it is ready only while it is a member. Default: the cluster's `spec.sidecar.readiness`."),
             new AnnotationDescription(
+                    "wait-for-sidecar",
+                    "`\"false\"`",
+                    "The application starts without waiting for the sidecar, and [its first request waits](../pods.md#how-the-application-waits-for-the-sidecar) instead."),
+            new AnnotationDescription(
                     "lead",
                     "`ready`",
                     "The pod [leads](../pods.md#who-leads) and gets shards only while it is ready. With `run`, a leader that [stays unready](../leader-only.md#an-unready-leader) hands over."),

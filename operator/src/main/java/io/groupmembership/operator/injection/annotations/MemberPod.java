@@ -56,6 +56,7 @@ public final class MemberPod {
     public static final String ON_FENCE_ANNOTATION = ApiGroup.NAME + "/on-fence";
     public static final String STOP_TIME_ANNOTATION = ApiGroup.NAME + "/stop-time";
     public static final String PASS_THROUGH_ANNOTATION = ApiGroup.NAME + "/pass-through";
+    public static final String WAIT_ANNOTATION = ApiGroup.NAME + "/wait-for-sidecar";
     public static final String CHECK_ANNOTATION = ApiGroup.NAME + "/check";
 
     public static final String COMMAND_ANNOTATION = ApiGroup.NAME + "/command";

@@ -44,6 +44,7 @@ public record MemberOptions(
         int applicationPort,
         String metadata,
         boolean passesThrough,
+        boolean waitsForSidecar,
         Optional<String> stopGrace,
         Optional<WhileLeaderOptions> whileLeader) {
     private static final String PREFIX = ApiGroup.NAME + "/";
@@ -63,6 +64,7 @@ public record MemberOptions(
                             MemberPod.READINESS_ANNOTATION,
                             MemberPod.RUN_ANNOTATION,
                             MemberPod.STARTUP_ANNOTATION,
+                            MemberPod.WAIT_ANNOTATION,
                             StopAnnotations.GRACE))
             .sorted()
             .toList();
@@ -79,6 +81,7 @@ public record MemberOptions(
         MemberPod.requireOneOf(annotations, MemberPod.LEAD_ANNOTATION, List.of(PodRun.LEAD_READY));
         MemberPod.requireOneOf(annotations, MemberPod.DRAIN_ANNOTATION, List.of("true", "false"));
         MemberPod.requireOneOf(annotations, MemberPod.PASS_THROUGH_ANNOTATION, List.of("true", "false"));
+        MemberPod.requireOneOf(annotations, MemberPod.WAIT_ANNOTATION, List.of("true", "false"));
         MemberPod.requireOneOf(annotations, MemberPod.RUN_ANNOTATION, List.of(WhileLeaderOptions.VALUE));
         return new MemberOptions(
                 cluster(pod),
@@ -87,6 +90,7 @@ public record MemberOptions(
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
+                !"false".equals(annotations.get(MemberPod.WAIT_ANNOTATION)),
                 StopAnnotations.libraryGrace(pod, hasCurrentSidecar),
                 WhileLeaderOptions.read(pod, hasCurrentSidecar));
     }

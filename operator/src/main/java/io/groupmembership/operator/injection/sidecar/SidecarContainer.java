@@ -33,6 +33,10 @@ public final class SidecarContainer {
     private static final int NEVER = Integer.MAX_VALUE;
 
     private static final String LAUNCHER_IN_IMAGE = "/app/gm-launcher";
+    private static final List<String> ENTRYPOINT = List.of("java", "@/app/jvm.args", "-jar", "/app/sidecar.jar");
+
+    /** If nothing waits for the sidecar, this keeps the liveness probe from disturbing its start. */
+    private static final int LIVENESS_DELAY_SECONDS = 60;
 
     private SidecarContainer() {}
 
@@ -56,7 +60,23 @@ public final class SidecarContainer {
                 .endCapabilities()
                 .withSeccompProfile(plan.setsSeccomp() ? new SeccompProfile(null, "RuntimeDefault") : null)
                 .endSecurityContext();
-        if (plan.sidecarWait() == SidecarWait.PROBE) {
+        SidecarWait wait = plan.sidecarWait();
+        if (wait == SidecarWait.FIRST_REQUEST || wait == SidecarWait.PROBE) {
+            container
+                    .withCommand(
+                            LAUNCHER_IN_IMAGE,
+                            "--listen",
+                            Integer.toString(plan.ports().localApi()),
+                            "--")
+                    .addAllToCommand(ENTRYPOINT);
+        }
+        if (wait == SidecarWait.FIRST_REQUEST) {
+            container
+                    .editLivenessProbe()
+                    .withInitialDelaySeconds(LIVENESS_DELAY_SECONDS)
+                    .endLivenessProbe();
+        }
+        if (wait == SidecarWait.PROBE || wait == SidecarWait.OLDER_PROBE) {
             // not /readyz: the pod becomes a member only once its application runs, so the two would wait for each
             // other
             container.withStartupProbe(probe(plan, "/healthz", 1, 1, NEVER));

@@ -1,14 +1,18 @@
 package io.groupmembership.operator.injection.sidecar;
 
-/** How the kubelet is made to start the application only once the sidecar answers. */
+/** How the application is kept from calling a sidecar that does not answer yet. */
 public enum SidecarWait {
-    /**
-     * By the sidecar's postStart hook. The images of earlier releases lack its program. It does not suit a sidecar that
-     * starts slowly either, because the kubelet does not delete a pod while a hook runs.
-     */
+    /** The sidecar's postStart hook holds the application back. */
     HOOK,
-    /** By a startup probe. That takes a second longer, and each attempt that is too early causes a Warning event. */
+    /** The application starts at once. The launcher has opened the sidecar's port, so its first request waits. */
+    FIRST_REQUEST,
+    /**
+     * A startup probe holds the application back. That takes a second longer, and each attempt that is too early causes
+     * a Warning event. It suits a sidecar that starts slowly, because the kubelet does not delete a pod while a hook runs.
+     */
     PROBE,
+    /** The same for the image of an earlier release, whose launcher has no part in the sidecar's start. */
+    OLDER_PROBE,
     /** Not at all: an older sidecar's probe is not needed, or would never pass. */
     NONE
 }

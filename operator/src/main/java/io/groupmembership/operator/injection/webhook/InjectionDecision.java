@@ -174,7 +174,7 @@ public sealed interface InjectionDecision {
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
                 isCurrent
-                        ? waitForCurrentSidecar(pod, namespace, resources)
+                        ? waitForCurrentSidecar(pod, namespace, options, resources)
                         : waitForOlderSidecar(pod, namespace, options),
                 options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
@@ -202,7 +202,11 @@ public sealed interface InjectionDecision {
                         .toList());
     }
 
-    private static SidecarWait waitForCurrentSidecar(Pod pod, PodNamespace namespace, ResourceRequirements resources) {
+    private static SidecarWait waitForCurrentSidecar(
+            Pod pod, PodNamespace namespace, MemberOptions options, ResourceRequirements resources) {
+        if (!options.waitsForSidecar()) {
+            return SidecarWait.FIRST_REQUEST;
+        }
         return SidecarResources.startsSlowly(resources) && !IstioProxy.isAddedTo(pod, namespace)
                 ? SidecarWait.PROBE
                 : SidecarWait.HOOK;
@@ -212,7 +216,7 @@ public sealed interface InjectionDecision {
         boolean startsOnlyLaunchers = options.whileLeader()
                 .filter(run -> run.startsOnlyLaunchers(pod))
                 .isPresent();
-        return startsOnlyLaunchers || IstioProxy.isAddedTo(pod, namespace) ? SidecarWait.NONE : SidecarWait.PROBE;
+        return startsOnlyLaunchers || IstioProxy.isAddedTo(pod, namespace) ? SidecarWait.NONE : SidecarWait.OLDER_PROBE;
     }
 
     /**

@@ -46,6 +46,9 @@ class PodStartIT {
                   - {name: is-news, expression: "!has(object.status.podIP) || object.status.podIP != '%s'"}
             """.formatted(STALE_ADDRESS);
 
+    private static final String NO_WAIT = "groupmembership.io/wait-for-sidecar: 'false'";
+    private static final String PAUSE_FILE = "/run/containerd/io.containerd.grpc.v1.cri/sandboxes/*/shm/paused";
+
     private final Kubernetes kubernetes = Kubernetes.get();
     private final Namespace platform = new Namespace("start-platform");
     private final Namespace team = new Namespace("start-team");
@@ -140,19 +143,7 @@ class PodStartIT {
 
     @Test
     void theApplicationWaitsForASlowSidecar() {
-        Pod pod = injected("patient", "wget -qO- 127.0.0.1:7117/healthz; sleep infinity");
-        // Java waits for as long as this file exists, which it creates itself
-        setVariable(
-                pod,
-                "JAVA_TOOL_OPTIONS",
-                "-XX:+UnlockDiagnosticVMOptions -XX:+PauseAtStartup -XX:PauseAtStartupFile=/dev/shm/paused");
-        create(pod);
-        String file = "/run/containerd/io.containerd.grpc.v1.cri/sandboxes/*/shm/paused";
-        team.await(
-                "Java has paused",
-                () -> !kubernetes
-                        .onServer("sh", "-c", "ls " + file + " || true")
-                        .isBlank());
+        createWithPausedJava(injected("patient", "wget -qO- 127.0.0.1:7117/healthz; sleep infinity"));
 
         Awaitility.await("the application does not start")
                 .during(Duration.ofSeconds(10))
@@ -163,10 +154,55 @@ class PodStartIT {
                                 "-o",
                                 "name")
                         .contains("event"));
-        kubernetes.onServer("sh", "-c", "rm " + file);
+        kubernetes.onServer("sh", "-c", "rm " + PAUSE_FILE);
 
         team.awaitMembers("patient", 1);
         assertThat(team.kubectl("logs", "patient", "-c", "app")).isEqualTo("ok\n");
+    }
+
+    @Test
+    void anApplicationThatDoesNotWaitStartsAtOnceAndItsFirstRequestWaits() {
+        createWithPausedJava(injected("eager", "echo runs; wget -qO- 127.0.0.1:7117/healthz; sleep infinity", NO_WAIT));
+        awaitReady("eager");
+        Awaitility.await("the request waits")
+                .during(Duration.ofSeconds(3))
+                .until(() -> team.kubectl("logs", "eager", "-c", "app").equals("runs\n"));
+
+        kubernetes.onServer("sh", "-c", "rm " + PAUSE_FILE);
+
+        team.awaitMembers("eager", 1);
+        assertThat(team.kubectl("logs", "eager", "-c", "app")).isEqualTo("runs\nok\n");
+        assertThat(team.kubectl(
+                        "get", "events", "--field-selector=involvedObject.name=eager,reason=Unhealthy", "-o", "name"))
+                .doesNotContain("event");
+    }
+
+    @Test
+    void suchAPodIsDeletedWithoutWaitingForJava() {
+        Pod pod = injected("hasty", "trap 'exit 0' TERM; sleep infinity & wait", NO_WAIT);
+        pod.getSpec().setTerminationGracePeriodSeconds(3_600L);
+        createWithPausedJava(pod);
+        awaitReady("hasty");
+
+        team.kubectl("delete", "pod/hasty", "--wait=false");
+
+        team.await(
+                "the pod is gone",
+                () -> !team.kubectl("get", "pods", "-o", "name").contains("hasty"));
+    }
+
+    private void createWithPausedJava(Pod pod) {
+        // Java waits for as long as this file exists, which it creates itself
+        setVariable(
+                pod,
+                "JAVA_TOOL_OPTIONS",
+                "-XX:+UnlockDiagnosticVMOptions -XX:+PauseAtStartup -XX:PauseAtStartupFile=/dev/shm/paused");
+        create(pod);
+        team.await(
+                "Java has paused",
+                () -> !kubernetes
+                        .onServer("sh", "-c", "ls " + PAUSE_FILE + " || true")
+                        .isBlank());
     }
 
     @Test
@@ -189,14 +225,18 @@ class PodStartIT {
 
     /** Returns a pod with its sidecar, which is not created yet. Its group has the same name. */
     private Pod injected(String name, String script) {
+        return injected(name, script, "");
+    }
+
+    private Pod injected(String name, String script, String annotations) {
         String manifest = """
                 apiVersion: v1
                 kind: Pod
-                metadata: {name: %1$s, labels: {groupmembership.io/group: %1$s}}
+                metadata: {name: %1$s, labels: {groupmembership.io/group: %1$s}, annotations: {%4$s}}
                 spec:
                   terminationGracePeriodSeconds: 3
                   containers: [{name: app, image: "%2$s", command: [sh, -c, "%3$s"]}]
-                """.formatted(name, kubernetes.applicationImage(), script);
+                """.formatted(name, kubernetes.applicationImage(), script, annotations);
         return team.client()
                 .pods()
                 .inNamespace(team.name())

@@ -54,14 +54,13 @@ class PodStartSoak {
         Pod released = useSidecar(RELEASED);
         released.getMetadata().setName("released");
         namespace
-                .containers("released-.*", released.getSpec().getInitContainers().getFirst().getName())
+                .containers(
+                        "released-.*",
+                        released.getSpec().getInitContainers().getFirst().getName())
                 .mayExit(1, "this sidecar exits if its join is refused, because its pod has been deleted");
         variants.put("0.5.0", released);
         variants.put("this build", useSidecar(""));
-        // the most that any design could gain whose application does not wait
-        Pod impatient = useSidecar("");
-        impatient.getSpec().getInitContainers().getFirst().setLifecycle(null);
-        variants.put("without waiting", impatient);
+        variants.put("without waiting", timer.pod(true, "groupmembership.io/wait-for-sidecar: 'false'"));
     }
 
     @AfterAll

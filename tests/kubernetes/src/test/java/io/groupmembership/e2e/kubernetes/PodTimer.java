@@ -85,18 +85,19 @@ final class PodTimer implements AutoCloseable {
     }
 
     /** Returns a pod as the API server would store it. Its application prints when it starts. */
-    Pod pod(boolean isLabelled) {
-        String manifest = """
+    Pod pod(boolean isLabelled, String... annotations) {
+        String manifest =
+                """
                 apiVersion: v1
                 kind: Pod
-                metadata: {name: timed, labels: {%s}}
+                metadata: {name: timed, labels: {%s}, annotations: {%s}}
                 spec:
                   containers:
                     - name: app
                       image: docker.io/library/busybox:1
                       command: [sh, -c, "trap 'exit 0' TERM; cat /proc/uptime; sleep infinity & wait"]
                       resources: {requests: {cpu: 10m}}
-                """.formatted(isLabelled ? "groupmembership.io/group: " + group : "");
+                """.formatted(isLabelled ? "groupmembership.io/group: " + group : "", String.join(",", annotations));
         return namespace
                 .client()
                 .pods()
