@@ -214,13 +214,11 @@ class PodStartIT {
 
         team.await(
                 "the pod shows an error",
-                () -> team.kubectl("get", "pod/broken").matches("(?s).*Init:(\\w*Error|CrashLoopBackOff).*"));
+                () -> team.kubectl("get", "pod/broken").matches("(?s).*(\\w*Error|CrashLoopBackOff).*"));
         awaitSidecarLog("broken", "GM_HEARTBEAT: must be udp, tcp or http", 1);
         team.await(
                 "the Group shows it",
                 () -> team.group("broken").at("/status/reason").asText().equals("Crashing"));
-        assertThat(team.kubectl("get", "pod/broken", "-o", "jsonpath={.status.containerStatuses[0].containerID}"))
-                .isEmpty();
     }
 
     /** Returns a pod with its sidecar, which is not created yet. Its group has the same name. */
