@@ -1,5 +1,9 @@
 package io.groupmembership.node.raft;
 
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,10 +57,25 @@ class WrongPeerTest {
     private RaftNode leader;
     private RaftPeer asked;
 
+    @BeforeEach
+    void startTwoOfThreeNodes() throws IOException {
+        cluster = new TestCluster(directory, 3);
+        cluster.announce("node-3", HOST);
+        cluster.start("node-1");
+        cluster.start("node-2");
+        leader = cluster.node(cluster.leader());
+        asked = Objects.requireNonNull(leader.division().orElseThrow().getRaftConf().getPeer(RaftPeerId.valueOf(cluster.member("node-3").peerId())));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
     /** For each exchange, whether the leader gets an answer that counts for node-3. */
     private Map<String, Callable<Boolean>> exchanges() {
         Map<String, Callable<Boolean>> exchanges = new LinkedHashMap<>();
-        exchanges.put("entries", () -> leader.knownFollowers().get("node-3").missingEntries() == 0);
+        exchanges.put("entries", () -> Objects.requireNonNull(leader.knownFollowers().get("node-3")).missingEntries() == 0);
         exchanges.put("snapshots", this::answersASnapshot);
         exchanges.put(
                 "votes",
@@ -81,8 +100,7 @@ class WrongPeerTest {
                         .isPresent());
         exchanges.put(
                 "format levels",
-                () -> leader.queryFormatSupport(ANSWER_TIMEOUT)
-                        .get("node-3")
+                () -> Objects.requireNonNull(leader.queryFormatSupport(ANSWER_TIMEOUT).get("node-3"))
                         .join()
                         .isPresent());
         exchanges.put("peer messages", () -> {
@@ -96,17 +114,11 @@ class WrongPeerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAnswerCountsOnlyForThePeerThatGaveIt(boolean leadsToTheAskingNode) throws Exception {
-        cluster = new TestCluster(directory, 3);
-        cluster.announce("node-3", HOST);
         ClusterFile.Node right = cluster.member("node-3");
-        try (TestCluster _ = cluster) {
-            cluster.start("node-1");
-            cluster.start("node-2");
-            leader = cluster.node(cluster.leader());
             ClusterFile.Node wrong = cluster.member(leadsToTheAskingNode ? cluster.leader() : cluster.follower());
             try (SilencingRelay peerPort = relay(right.peerPort(), wrong.peerPort());
                     SilencingRelay clientPort = relay(right.clientPort(), wrong.clientPort())) {
-                asked = RaftPeers.peer(cluster.start("node-3").self());
+                cluster.start("node-3");
                 cluster.nodeIds()
                         .forEach(id -> cluster.node(id).mailbox().setReceiver(_ -> isMessageReceived.set(true)));
                 cluster.register();
@@ -131,7 +143,6 @@ class WrongPeerTest {
                                 .atMost(TestCluster.TIMEOUT)
                                 .until(() -> counts(exchange)));
                 assertThat(cluster.exits()).isEmpty();
-            }
         }
     }
 
