@@ -23,8 +23,14 @@ record GroupCheck(Kubectl kubectl) {
             "ShardsUnowned");
 
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(30);
-    private static final Set<String> WORK_NOT_DONE =
-            Set.of("NoMemberServes", "ShardsUnowned", "OwnerSilent", "OwnerStalled", "OwnerRevoked", "OwnerReplaced");
+    private static final Set<String> WORK_NOT_DONE = Set.of(
+            "NoMemberServes",
+            "ShardsUnowned",
+            "OwnerSilent",
+            "OwnerStalled",
+            "OwnerRevoked",
+            "OwnerReplaced",
+            "RebalancingBlocked");
 
     /** Operators before 0.5.0 have the reason and its time only in {@code current}. */
     private static final String FORMAT = "jsonpath={range .items[?(@.status.state!=\"Healthy\")]}"

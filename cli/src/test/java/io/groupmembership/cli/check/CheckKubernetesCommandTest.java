@@ -98,6 +98,7 @@ final class CheckKubernetesCommandTest {
         "NoLeader, NoSidecar, warning",
         "Degraded, NoMemberServes LeaderSilent, failed",
         "Degraded, ShardsUnowned, failed",
+        "Degraded, RebalancingBlocked, failed",
         "Degraded, MemberDrained, warning"
     })
     void itFailsIfTheNodesAreUnreachableOrNobodyWorks(String state, String reason, String level) throws IOException {

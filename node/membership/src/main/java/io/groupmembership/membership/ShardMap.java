@@ -34,6 +34,31 @@ public final class ShardMap {
         return transferees[shard];
     }
 
+    /**
+     * Returns how many shards of each owner are recalled only for balance, by incarnation. The state does not record
+     * the reason for a recall, so these are the recalled shards that nothing else forbids their owner to keep.
+     */
+    public Map<Long, Integer> recalledForBalance() {
+        Map<Long, Integer> counts = new HashMap<>();
+        if (summary.recalled() == 0 || summary.count() != summary.nextCount()) {
+            return counts;
+        }
+        Map<Long, ShardSummary.Taker> takers = new HashMap<>();
+        summary.takers().forEach(taker -> takers.put(taker.member().incarnation(), taker));
+        for (int shard = 0; shard < owners.length; shard++) {
+            ShardSummary.Taker owner = transferees[shard] == 0 ? null : takers.get(owners[shard]);
+            if (owner != null && mayKeep(owner, shard)) {
+                counts.merge(owners[shard], 1, Integer::sum);
+            }
+        }
+        return counts;
+    }
+
+    private static boolean mayKeep(ShardSummary.Taker owner, int shard) {
+        return owner.held() <= owner.capacity()
+                && owner.failing().stream().noneMatch(failure -> failure.shard() == shard && failure.avoided());
+    }
+
     /** Converts the map to its form in the API. */
     public ShardTable describe(long nowMillis) {
         Map<Long, List<Integer>> byOwner = new HashMap<>();

@@ -103,6 +103,12 @@ class ProblemsApiTest {
         submit(new Command.MoveShards(group, List.of(new Command.ShardMove(b, List.of(1)))));
         assertThat(problems()).map(GroupProblem::reason).containsExactly("ShardsMoving");
         assertThat(reasonsIf(a, Availability.SILENT)).containsExactly("warning LeaderSilent", "critical OwnerSilent");
+        assertThat(reasonsIf(a, Availability.DISCONNECTED))
+                .containsExactly("warning LeaderDisconnected", "critical RebalancingBlocked");
+        assertThat(reasonsIf(b, Availability.DISCONNECTED)).containsExactly("info ShardsMoving");
+
+        amend("a", new Amendment.Drained(true));
+        assertThat(reasonsIf(a, Availability.DISCONNECTED)).endsWith("warning OwnerDisconnected");
     }
 
     @Test

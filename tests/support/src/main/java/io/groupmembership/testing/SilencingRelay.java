@@ -24,6 +24,9 @@ public final class SilencingRelay implements AutoCloseable {
     /** The connections up to this number are silent. */
     private volatile int lastSilent;
 
+    /** The connections after this number are silent. */
+    private volatile int lastPassed = Integer.MAX_VALUE;
+
     private volatile Duration answerDelay = Duration.ZERO;
 
     private SilencingRelay(InetSocketAddress at, int serverPort) throws IOException {
@@ -65,8 +68,14 @@ public final class SilencingRelay implements AutoCloseable {
         lastSilent = Integer.MAX_VALUE;
     }
 
+    /** Open connections still work, as behind a stateful firewall that has got a new rule. */
+    public void silenceNewConnections() {
+        lastPassed = accepted.get();
+    }
+
     /** Closes all open connections, and lets new ones work. */
     public void reset() {
+        lastPassed = Integer.MAX_VALUE;
         silenceOpenConnections();
         sockets.forEach(SilencingRelay::close);
     }
@@ -100,16 +109,20 @@ public final class SilencingRelay implements AutoCloseable {
                 if (answers) {
                     Thread.sleep(answerDelay);
                 }
-                if (number > lastSilent) {
+                if (passes(number)) {
                     to.getOutputStream().write(bytes, 0, read);
                 }
             }
         } catch (IOException | InterruptedException e) {
             // the same as the end of the stream
         }
-        if (number > lastSilent) {
+        if (passes(number)) {
             close(to);
         }
+    }
+
+    private boolean passes(int number) {
+        return number > lastSilent && number <= lastPassed;
     }
 
     private static void close(Socket socket) {

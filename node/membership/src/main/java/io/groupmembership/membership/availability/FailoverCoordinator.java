@@ -6,6 +6,7 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberChangeType;
+import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.peers.PeerMessage;
@@ -43,6 +44,8 @@ import java.util.function.Predicate;
  *   <li>A stalled member is replaceable if it holds the lead or shards, and a member that could get them is available.
  *   <li>A disconnected member that runs some work is replaceable if it leaves other work idle, the others have room for
  *       all its work, and one of them is {@link Availability#RESPONSIVE}. So an overloaded API stops no work.
+ *   <li>If its only idle work is shards that were recalled for balance, the {@link OwnerConnectivityCheck} must pass
+ *       too. So a fault that most owners share does not get them all removed.
  * </ol>
  *
  * <p>Passing over needs format level 8, which a fault must not raise. Not thread-safe.
@@ -264,7 +267,8 @@ public class FailoverCoordinator {
      * monitors decide about other members, so all give the room to unavailable owners in the order of their joins.
      */
     private void checkIdleWork(GroupKey group, Map<Long, RunningWork> running, LongConsumer replaceable) {
-        ShardSummary shards = log.read(state -> state.shardSummary(group).orElse(ShardSummary.NONE));
+        ShardMap map = log.read(state -> state.shards(group).orElse(ShardMap.NONE));
+        ShardSummary shards = map.summary();
         long leader =
                 log.read(state -> state.leader(group).map(Member::incarnation).orElse(0L));
         Map<Long, Integer> heldByIncarnation = new TreeMap<>();
@@ -279,7 +283,9 @@ public class FailoverCoordinator {
                 withRoom.add(taker.member());
             }
         }
-        List<Long> owners = new ArrayList<>();
+        Map<Long, Integer> recalledForBalance = map.recalledForBalance();
+        OwnerConnectivityCheck connectivity = new OwnerConnectivityCheck(group, shards, prober);
+        List<Runnable> replacements = new ArrayList<>();
         for (Map.Entry<Long, Integer> member : heldByIncarnation.entrySet()) {
             RunningWork work = running.get(member.getKey());
             int held = member.getValue();
@@ -289,26 +295,30 @@ public class FailoverCoordinator {
             }
             boolean holdsLead = member.getKey() == leader && work.lead() != RunningWork.Lead.UNUSED;
             // during a change of the count, one shard that is not released keeps all others idle
-            boolean leavesWorkIdle = held > (shards.nextCount() == shards.count() ? work.shards() : 0)
-                    || (holdsLead && work.lead() == RunningWork.Lead.AWAITED);
-            if (!leavesWorkIdle || room < held) {
+            int idleShards = held - (shards.nextCount() == shards.count() ? work.shards() : 0);
+            boolean leavesLeadIdle = holdsLead && work.lead() == RunningWork.Lead.AWAITED;
+            if ((idleShards <= 0 && !leavesLeadIdle) || room < held) {
                 continue;
             }
             room -= held;
+            Runnable replace = () -> replaceable.accept(member.getKey());
+            Runnable replacement = leavesLeadIdle || idleShards > recalledForBalance.getOrDefault(member.getKey(), 0)
+                    ? replace
+                    : connectivity.guard(replace);
             if (holdsLead) {
                 List<Member> transferees =
                         held > 0 ? withRoom : log.read(state -> state.standbys(group, Command.MoveLead.MAX_PASSED));
                 promoteAvailableStandby(group, found -> {
                     if (found) {
-                        ifAnyIsResponsive(group, transferees, () -> replaceable.accept(leader));
+                        ifAnyIsResponsive(group, transferees, replacement);
                     }
                 });
             } else {
-                owners.add(member.getKey());
+                replacements.add(replacement);
             }
         }
-        if (!owners.isEmpty()) {
-            ifAnyIsResponsive(group, withRoom, () -> owners.forEach(replaceable::accept));
+        if (!replacements.isEmpty()) {
+            ifAnyIsResponsive(group, withRoom, () -> replacements.forEach(Runnable::run));
         }
     }
 

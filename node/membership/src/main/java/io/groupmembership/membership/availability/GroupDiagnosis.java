@@ -11,6 +11,7 @@ import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
+import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
 import io.groupmembership.membership.availability.UnavailableMembers.Report;
 import io.groupmembership.membership.state.MembershipState;
@@ -154,7 +155,7 @@ public record GroupDiagnosis(
         if (report == null && revoked == null) {
             return Optional.empty();
         }
-        long since = report == null ? nowMillis : nowMillis - (nowNanos - report.sinceNanos()) / 1_000_000;
+        long since = report == null ? nowMillis : sinceMillis(report);
         String waits = ", and nobody takes over until its lease of " + Math.ceilDiv(member.longestLeaseMillis(), 1_000)
                 + " s has expired";
         if (revoked != null && revoked.successor().isPresent()) {
@@ -200,8 +201,40 @@ public record GroupDiagnosis(
                                         + cause.detail,
                                 owner.member().incarnation(),
                                 cause.sinceMillis)));
-        return Stream.concat(ofOwners, shardTableProblem(shards).stream())
+        return Stream.of(ofOwners, shardTableProblem(shards).stream(), rebalancingProblem(shards).stream())
+                .flatMap(some -> some)
                 .min(Comparator.comparing(one -> !one.severity().equals(CRITICAL)));
+    }
+
+    /** Reports the shards that were recalled for balance from disconnected owners, which can't release them. */
+    private Optional<GroupProblem> rebalancingProblem(ShardSummary shards) {
+        if (shards.recalled() == 0 || reports.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<Long, Integer> recalled = state.shards(group).orElse(ShardMap.NONE).recalledForBalance();
+        List<Report> owners = recalled.keySet().stream()
+                .sorted()
+                .flatMap(owner -> Stream.ofNullable(reports.get(owner)))
+                .filter(report -> report.availability().isDisconnected())
+                .toList();
+        if (owners.isEmpty()) {
+            return Optional.empty();
+        }
+        int blocked = owners.stream()
+                .mapToInt(owner -> recalled.getOrDefault(owner.member().incarnation(), 0))
+                .sum();
+        Report first = owners.getFirst();
+        String detail = "a move of " + share(blocked, shards) + " is blocked, because "
+                + (owners.size() == 1 ? "the owner " : owners.size() + " owners, such as ")
+                + first.member().memberId() + (owners.size() == 1 ? "" : ",")
+                + " can't use the nodes' API. Rebalancing is paused. If most owners are disconnected, none is removed"
+                + " for this: repair their connections";
+        return Optional.of(problem(
+                SHARDS, CRITICAL, "RebalancingBlocked", detail, first.member().incarnation(), sinceMillis(first)));
+    }
+
+    private long sinceMillis(Report report) {
+        return nowMillis - (nowNanos - report.sinceNanos()) / 1_000_000;
     }
 
     private Optional<GroupProblem> shardTableProblem(ShardSummary shards) {

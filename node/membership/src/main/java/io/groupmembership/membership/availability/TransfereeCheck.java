@@ -117,6 +117,11 @@ public class TransfereeCheck {
         return check(member, nowNanos) == Verdict.UNAVAILABLE;
     }
 
+    /** Returns whether the member's monitor reports it as silent or disconnected. */
+    public boolean isReported(Member member) {
+        return prober.isReported(member);
+    }
+
     /**
      * Call this when the planner has made its plan and awaits no answer. Members that the plan did not check are
      * forgotten.

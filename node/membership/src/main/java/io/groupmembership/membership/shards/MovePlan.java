@@ -18,7 +18,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Computes one round of shard moves between <em>takers</em>, the members that accept shards. A shard counts for its
@@ -122,7 +121,8 @@ final class MovePlan {
         loads.values().stream().filter(load -> !load.isSuspect).forEach(load -> pinned.addAll(load.avoided));
     }
 
-    List<Command.ShardMove> moves(Set<Long> spares) {
+    /** @param exempt the incarnations of the takers that neither give nor get shards for balance */
+    List<Command.ShardMove> moves(Set<Long> exempt) {
         List<Integer> free = new ArrayList<>();
         List<Integer> misplaced = new ArrayList<>();
         List<Integer> unwanted = new ArrayList<>();
@@ -130,7 +130,7 @@ final class MovePlan {
         count(false, free, misplaced, unwanted);
         count(true, free, misplaced, unwanted);
         if (place(free, Load::hasRoomNow) + place(misplaced, Load::hasRoom) + placeElsewhere(unwanted) == 0) {
-            balance(spares);
+            balance(exempt);
             distribute(takeDonatedShards());
         }
         return loads.values().stream()
@@ -205,9 +205,9 @@ final class MovePlan {
         }
     }
 
-    private void balance(Set<Long> spares) {
+    private void balance(Set<Long> exempt) {
         List<Load> settled = loads.values().stream()
-                .filter(load -> !spares.contains(load.incarnation))
+                .filter(load -> !exempt.contains(load.incarnation))
                 .toList();
         NavigableSet<Load> transferees = new TreeSet<>(EMPTIEST);
         NavigableSet<Load> donors = new TreeSet<>(EMPTIEST);
@@ -220,13 +220,8 @@ final class MovePlan {
             }
         };
         settled.forEach(classify);
-        // an unavailable owner may not release its shards for a long time
-        long recalled = unavailable.isEmpty()
-                ? map.summary().recalled()
-                : IntStream.range(0, map.summary().count())
-                        .filter(shard -> map.transferee(shard) != 0 && !unavailable.contains(map.owner(shard)))
-                        .count();
-        int budget = Math.ceilDiv(map.summary().count(), REBALANCE_DIVISOR) - (int) recalled;
+        int budget = Math.ceilDiv(map.summary().count(), REBALANCE_DIVISOR)
+                - map.summary().recalled();
         while (budget-- > 0
                 && !transferees.isEmpty()
                 && !donors.isEmpty()

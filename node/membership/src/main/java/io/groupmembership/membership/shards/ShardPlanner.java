@@ -21,7 +21,9 @@ import java.util.stream.LongStream;
  * it is therefore still empty when an old member goes, and inherits exactly its share. If all takers are that new, as
  * in a cold start, none is a spare.
  *
- * <p>A taker that {@link TransfereeCheck} finds unavailable keeps its shards, and gets no more.
+ * <p>A taker that {@link TransfereeCheck} finds unavailable keeps its shards, and gets no more. While an owner that
+ * its monitor has reported holds a recalled shard, no shard is recalled for balance: the fault may affect other owners
+ * too, and each further recall would stop a shard that can't start elsewhere.
  *
  * <p>If a plan is the same as the last one, that one had no effect. It is retried only after a second, so that it can't
  * flood the log. Not thread-safe.
@@ -55,10 +57,12 @@ public class ShardPlanner {
                 .filter(taker -> nowNanos - taker.getValue() < SPARE_NANOS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        Function<Set<Long>, List<Command.ShardMove>> planWithout = unavailable -> takers.isEmpty()
-                        || map.summary().count() != map.summary().nextCount()
-                ? List.of()
-                : new MovePlan(map, takers, unavailable).moves(spares.size() == takers.size() ? Set.of() : spares);
+        Set<Long> exempt =
+                hasBlockedRecall(map) ? sinceNanos.keySet() : spares.size() == takers.size() ? Set.of() : spares;
+        Function<Set<Long>, List<Command.ShardMove>> planWithout = unavailable ->
+                takers.isEmpty() || map.summary().count() != map.summary().nextCount()
+                        ? List.of()
+                        : new MovePlan(map, takers, unavailable).moves(exempt);
         List<Command.ShardMove> moves = planWithout.apply(Set.of());
         // the transferee of a recalled shard may fail while the owner is stopping
         boolean isAtRest = moves.isEmpty() && map.summary().recalled() == 0;
@@ -89,6 +93,20 @@ public class ShardPlanner {
         lastMoves = moves;
         dueNanos = isAtRest && spares.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowNanos + RETRY_NANOS);
         return moves;
+    }
+
+    /** Returns whether a silent or disconnected owner holds a recalled shard. */
+    protected boolean hasBlockedRecall(ShardMap map) {
+        if (map.summary().recalled() == 0) {
+            return false;
+        }
+        Set<Long> reported = map.summary().takers().stream()
+                .map(ShardSummary.Taker::member)
+                .filter(transferees::isReported)
+                .map(Member::incarnation)
+                .collect(Collectors.toSet());
+        return IntStream.range(0, map.summary().count())
+                .anyMatch(shard -> map.transferee(shard) != 0 && reported.contains(map.owner(shard)));
     }
 
     private static LongStream transfereesOf(List<Command.ShardMove> moves) {

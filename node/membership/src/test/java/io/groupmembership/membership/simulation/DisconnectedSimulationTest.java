@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Disconnection;
 import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.availability.AvailabilityProber;
 import io.groupmembership.membership.availability.FailoverCoordinator;
+import io.groupmembership.membership.availability.TransfereeCheck;
 import io.groupmembership.membership.peers.PeerMessage;
+import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.RunningWork;
 import java.util.HashMap;
@@ -31,6 +34,13 @@ class DisconnectedSimulationTest {
     private static final int BOUND_SECONDS = 245;
 
     private static final Parts HIDES_ITS_WORK = says(_ -> RunningWork.UNKNOWN);
+
+    private static final Parts SKIPS_THE_API_CHECK = new Parts() {
+        @Override
+        Availability availability(Availability real) {
+            return real.isAvailable() ? Availability.RESPONSIVE : real;
+        }
+    };
 
     @Test
     void aDisconnectedStandbyThatRunsShardsIsPassedOverBeforeTheLeaderCrashes() {
@@ -143,14 +153,76 @@ class DisconnectedSimulationTest {
     }
 
     @Test
-    void anOverloadStopsNoWork() {
+    void aNewcomerGetsNoOwnerRemovedIfMostAreDisconnected() {
+        POLICIES.forEach(policy -> Scenario.check(policy, SKIPS_THE_API_CHECK, group -> {
+            List<Agent> owners = joinNewcomerDuringFault(group, 4);
+            assertThat(runningShards(group)).isEqualTo(18);
+
+            owners.forEach(owner -> owner.host.requestsTimeOut = false);
+            group.run(60);
+
+            assertThat(group.simulation.agents())
+                    .map(DisconnectedSimulationTest::shardsOf)
+                    .containsOnly(4);
+            assertThat(group.simulation.checks.removals()).isZero();
+        }));
+    }
+
+    @Test
+    void noFurtherShardIsRecalledWhileADisconnectedOwnerHoldsARecalledOne() {
         Parts mutation = new Parts() {
             @Override
-            Availability availability(Availability real) {
-                return real.isAvailable() ? Availability.RESPONSIVE : real;
+            ShardPlanner shardPlanner(TransfereeCheck transferees) {
+                return new ShardPlanner(transferees) {
+                    @Override
+                    protected boolean hasBlockedRecall(ShardMap map) {
+                        return false;
+                    }
+                };
             }
         };
-        POLICIES.forEach(policy -> Scenario.check(policy, mutation, group -> {
+        Scenario.check(GroupPolicy.DEFAULT, mutation, group -> {
+            // with so many shards, three may be recalled at a time
+            List<Agent> owners = shareAmongFour(group, 24);
+            owners.forEach(owner -> owner.host.requestsTimeOut = true);
+            recallOneShard(group, owners.getFirst(), owners.getLast());
+            recallOneShard(group, owners.getLast(), owners.getFirst());
+            group.run(30);
+            group.joinPerShard("e");
+
+            group.run(BOUND_SECONDS);
+
+            assertThat(runningShards(group)).isEqualTo(22);
+        });
+    }
+
+    @Test
+    void disconnectedOwnersAreRemovedIfTheyAreOnlyHalfOfAll() {
+        POLICIES.forEach(policy -> Scenario.check(policy, HIDES_ITS_WORK, group -> {
+            joinNewcomerDuringFault(group, 2);
+
+            assertThat(runningShards(group)).isEqualTo(20);
+        }));
+    }
+
+    @Test
+    void aDrainedOwnerIsRemovedAlthoughMostAreDisconnected() {
+        Scenario.check(GroupPolicy.DEFAULT, HIDES_ITS_WORK, group -> {
+            Agent drained = joinNewcomerDuringFault(group, 4).getFirst();
+            // it does not hear of the drain, so only the shard that it has stopped is idle
+            group.dropHttp(drained);
+            group.amend(drained, new Command.Amendment.Drained(true));
+
+            group.run(60);
+
+            assertThat(group.simulation.groundTruth.memberOf(drained)).isEmpty();
+            assertThat(group.simulation.checks.removals()).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void anOverloadStopsNoWork() {
+        POLICIES.forEach(policy -> Scenario.check(policy, SKIPS_THE_API_CHECK, group -> {
             List<Agent> agents = shareSixShards(group);
             agents.forEach(agent -> agent.host.requestsTimeOut = true);
             recallOneShard(group, agents.get(1), agents.getLast());
@@ -206,6 +278,30 @@ class DisconnectedSimulationTest {
         group.run(40);
         assertThat(agents).map(DisconnectedSimulationTest::shardsOf).containsOnly(2);
         return agents;
+    }
+
+    private static List<Agent> shareAmongFour(Scenario group, int shards) {
+        group.setShards(shards);
+        List<Agent> agents =
+                Stream.of("a", "b", "c", "d").map(group::joinPerShard).toList();
+        group.run(60);
+        assertThat(agents).map(DisconnectedSimulationTest::shardsOf).containsOnly(shards / 4);
+        return agents;
+    }
+
+    /** The first so many of four owners can't open connections, and then a healthy member joins. Returns the owners. */
+    private static List<Agent> joinNewcomerDuringFault(Scenario group, int disconnected) {
+        List<Agent> owners = shareAmongFour(group, 20);
+        owners.subList(0, disconnected).forEach(owner -> owner.host.requestsTimeOut = true);
+        group.joinPerShard("e");
+        group.run(BOUND_SECONDS);
+        return owners;
+    }
+
+    private static int runningShards(Scenario group) {
+        return group.simulation.agents().stream()
+                .mapToInt(DisconnectedSimulationTest::shardsOf)
+                .sum();
     }
 
     /** The member b loses HTTP, and gets one of a's shards before its agent can notice that. */

@@ -114,7 +114,7 @@ final class FailoverTimes {
     /**
      * Whether no time is promised for the work that this member holds.
      *
-     * @param isReplaceable whether other members can take all its work
+     * @param isReplaceable whether other members can take all its work, and no rule protects it from a removal
      */
     boolean isException(Agent holder, boolean runsOtherWork, boolean isReplaceable) {
         if (!holder.alive || holder.left || holder.host.heartbeatsAreCut) {

@@ -99,6 +99,7 @@ record Fault(Kind kind, long atMillis, long seed) {
             case KILL_ALL_NODES -> new OutlastFaults(simulation, random).killAllNodes();
             case SLOW_LINK -> ofMembers.slowLink();
             case CUT_HTTP -> lasting.cutHttp();
+            case BLOCK_NEW_CONNECTIONS -> lasting.blockNewConnections();
             case CUT_HEARTBEATS -> lasting.cutHeartbeats();
             case LOSE_ONLY_NODE -> lasting.loseOnlyNode();
             case STOP_NODES -> lasting.stopNodes();
@@ -201,6 +202,7 @@ record Fault(Kind kind, long atMillis, long seed) {
         KEEP_DRAINED,
         KILL_ALL_NODES,
         CUT_HTTP,
+        BLOCK_NEW_CONNECTIONS,
         CUT_HEARTBEATS,
         LOSE_ONLY_NODE,
         STOP_NODES,

@@ -18,7 +18,7 @@ final class Host {
 
     Http http = Http.WORKS;
 
-    /** Whether an overload makes its requests time out. An open stream is not affected. */
+    /** Whether an overload or a firewall makes its requests time out. An open stream is not affected. */
     boolean requestsTimeOut;
 
     /** Whether an overload makes the nodes refuse its writes. Reads and streams are not affected. */
@@ -41,10 +41,12 @@ final class Host {
         return !requestsTimeOut && (http == Http.WORKS || http == Http.NO_STREAM);
     }
 
+    /** Whether its stream may work, so that its agent need not notice a fault before it sends a request. */
+    boolean mayHaveStream() {
+        return http == Http.WORKS && onlyNode.map(node -> node.alive).orElse(true);
+    }
+
     boolean isConnected() {
-        return http == Http.WORKS
-                && !requestsTimeOut
-                && !writesAreRefused
-                && onlyNode.map(node -> node.alive).orElse(true);
+        return mayHaveStream() && !requestsTimeOut && !writesAreRefused;
     }
 }

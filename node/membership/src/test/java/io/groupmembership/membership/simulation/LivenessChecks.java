@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -117,6 +118,9 @@ final class LivenessChecks {
         List<Member> takers =
                 able.stream().filter(member -> room(member, shards) > 0).toList();
         harm.observe(working, members);
+        boolean mostAreDisconnected = mostOwners(shards, owner -> isDisconnected(owner) && owner.wantsMembership);
+        // an older agent can't vouch that the API answers
+        boolean mostSeemDisconnected = mostOwners(shards, owner -> isDisconnected(owner) || owner.isReleased);
         for (int job = LEAD; job < shards.summary().count(); job++) {
             long owner = job == LEAD ? 0 : shards.owner(job);
             Optional<Member> holder = job == LEAD
@@ -132,7 +136,8 @@ final class LivenessChecks {
             boolean isReplaceable = isWorking
                     && holder.filter(one -> canReplace(one, shards, leaders, takers))
                             .isPresent();
-            if (isWanted && !running.contains(job)) {
+            boolean isForBalance = job != LEAD && isRecalledForBalance(job, shards);
+            if (isWanted && !running.contains(job) && !(isForBalance && mostAreDisconnected)) {
                 agent.ifPresent(harm::onWorkIdle);
             }
             if (running.contains(job)
@@ -141,13 +146,35 @@ final class LivenessChecks {
                     || (transferees.isEmpty()
                             && holder.filter(one -> owner != 0 && able.contains(one))
                                     .isEmpty())
-                    || agent.filter(one -> times.isException(one, isWorking, isReplaceable))
+                    || agent.filter(one -> times.isException(
+                                    one, isWorking, isReplaceable && !(isForBalance && mostSeemDisconnected)))
                             .isPresent()) {
                 gaps.remove(job);
             } else {
                 checkGap(job, holder, isWorking);
             }
         }
+    }
+
+    private boolean isDisconnected(Agent agent) {
+        return conditions.unfit(agent).equals(Optional.of(GroundTruth.Unfit.DISCONNECTED));
+    }
+
+    /** Whether the condition holds for at least two owners of shards, and for over half of them. */
+    private boolean mostOwners(ShardMap shards, Predicate<Agent> condition) {
+        List<Agent> owners = shards.summary().takers().stream()
+                .filter(taker -> taker.held() > 0)
+                .map(taker -> agentOf(taker.member()))
+                .toList();
+        long count = owners.stream().filter(condition).count();
+        return count >= 2 && 2 * count > owners.size();
+    }
+
+    private static boolean isRecalledForBalance(int shard, ShardMap shards) {
+        return shards.transferee(shard) != 0
+                && shards.summary().takers().stream()
+                        .anyMatch(taker -> taker.member().incarnation() == shards.owner(shard)
+                                && taker.held() <= taker.capacity());
     }
 
     /** A disconnected standby must not stay next in line, because a crash would give it the lead without a probe. */
@@ -157,9 +184,10 @@ final class LivenessChecks {
                 .findFirst()
                 .filter(next -> conditions.hasMajority() && line.stream().anyMatch(this::isAble))
                 .filter(next -> !agentOf(next).isReleased
+                        && !agentOf(next).host.mayHaveStream()
                         && agentOf(next).wantsMembership
                         && conditions.hasJoined(agentOf(next)))
-                .filter(next -> conditions.unfit(agentOf(next)).equals(Optional.of(GroundTruth.Unfit.DISCONNECTED)));
+                .filter(next -> isDisconnected(agentOf(next)));
         long order = blocking.map(Member::leadOrder).orElse(0L);
         if (order == 0 || order != blockingOrder) {
             blockingOrder = order;

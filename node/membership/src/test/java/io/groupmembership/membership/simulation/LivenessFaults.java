@@ -76,6 +76,22 @@ final class LivenessFaults extends Faults {
         });
     }
 
+    /** A firewall passes only the open streams of most members. It does not affect a member that joins afterwards. */
+    void blockNewConnections() {
+        List<Agent> agents = some(client -> client.alive, 0.8).stream()
+                .map(Agent.class::cast)
+                .toList();
+        for (Agent agent : agents) {
+            changed(agent, "can't open connections");
+            agent.host.requestsTimeOut = true;
+        }
+        world.after(3 * World.SECOND, new MemberFaults(simulation, new SplittableRandom(oneOf(ROOM)))::begin);
+        mayEnd(() -> agents.forEach(agent -> {
+            changed(agent, "can open connections again");
+            agent.host.requestsTimeOut = false;
+        }));
+    }
+
     void cutHeartbeats() {
         strike("loses its heartbeats", agent -> {
             agent.host.heartbeatsAreCut = true;

@@ -16,7 +16,8 @@ import java.util.Set;
  *
  * <ol>
  *   <li>Work that runs keeps its lease while heartbeats get through, whatever happens to HTTP or to the policy,
- *       unless its member is disconnected and leaves other work idle.
+ *       unless its member is disconnected and leaves other work idle. If most owners are disconnected, a shard that
+ *       was recalled for balance does not count as such work.
  *   <li>No planned move goes to a member that was already dead, silent, stopping or disconnected.
  *   <li>A member whose heartbeats get through is removed only if it holds work that another member could take.
  * </ol>
@@ -116,7 +117,8 @@ final class OutageChecks {
         return conditions.unfit(agent).filter(why -> switch (why) {
             case GONE, SILENT -> times.isOver(sinceNanos, nanos);
             case STOPPING -> !agent.isReleased && times.isOver(sinceNanos, nanos);
-            case DISCONNECTED -> !agent.isReleased && times.isOver(sinceNanos, nanos + NOTICE_NANOS);
+            case DISCONNECTED ->
+                !agent.isReleased && !agent.host.mayHaveStream() && times.isOver(sinceNanos, nanos + NOTICE_NANOS);
         });
     }
 

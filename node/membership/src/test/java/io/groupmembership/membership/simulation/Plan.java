@@ -271,6 +271,12 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         if (random.nextInt(5) < 2) {
             faults.add(new Fault(Fault.Kind.SHARDS, 0, 0));
             faults.add(new Fault(Fault.Kind.RESIZE, 5_000, random.nextLong()));
+            // a stream of its own, so that the other schedules stay as they are
+            SplittableRandom firewall = new SplittableRandom(seed + 9 * ANOTHER_STREAM);
+            if (firewall.nextInt(4) == 0) {
+                faults.add(new Fault(
+                        Fault.Kind.BLOCK_NEW_CONNECTIONS, firewall.nextLong(30_000, 60_000), firewall.nextLong()));
+            }
         }
         int podsInTwo = random.nextInt(3);
         for (int i = random.nextInt(2, 6); i > 0; i--) {

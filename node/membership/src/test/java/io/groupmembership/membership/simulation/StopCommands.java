@@ -27,6 +27,10 @@ final class StopCommands {
                 failed.add(launcher);
                 launcher.agent().needsItsLease = true;
             }
+            if (launcher.agent().needsItsLease) {
+                // the bound for a lost member counts from the end of the agent's other commands
+                launcher.agent().host.changedNanos = world.now();
+            }
             done.accept(succeeds);
         });
     }

@@ -15,17 +15,22 @@ import io.groupmembership.membership.lead.LeadPlanner;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.protocol.LeadPriority;
+import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.RunningWork;
 import io.groupmembership.protocol.lease.Grant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work goes only to members that can take it. The members are a, b and c, and a leads. */
 class AvailabilityTest implements FailoverCoordinator.Log {
@@ -177,6 +182,109 @@ class AvailabilityTest implements FailoverCoordinator.Log {
         assertThat(replaceable).containsExactly(incarnation("a"));
     }
 
+    /** The owner b has stopped a shard that was recalled for balance, and the newcomer d has room. */
+    @ParameterizedTest
+    @CsvSource({
+        "RESPONSIVE, RESPONSIVE, true",
+        "SILENT, STOPPING, true",
+        "RESPONSIVE, DISCONNECTED, false",
+        "WAITS_FOR_SHARDS, RESPONSIVE, false",
+        "AVAILABLE, RESPONSIVE, false",
+        "RESPONSIVE, CONNECTING, false"
+    })
+    void anOwnerIsReplaceableForBalanceUnlessMostOwnersAreDisconnected(
+            Availability ofA, Availability ofC, boolean isReplaceable) {
+        recallForNewcomer();
+        prober.answers.putAll(Map.of("a", ofA, "c", ofC));
+
+        says("b", runs(1));
+
+        assertThat(replaceable).hasSize(isReplaceable ? 1 : 0);
+    }
+
+    @Test
+    void theOnlyOwnerIsReplaceableForBalance() {
+        List.of("a", "c").forEach(id -> cluster.apply(cluster.leaving(PAYMENTS, id)));
+        cluster.apply(new Command.PutShards(PAYMENTS, 6));
+        cluster.apply(new Command.ReportShards(PAYMENTS, "b", incarnation("b"), 6, List.of()));
+        planFor(3);
+        recallFromBForD();
+
+        says("b", runs(5));
+
+        assertThat(replaceable).containsExactly(incarnation("b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unheard grant", "drain", "lower capacity", "failing shard", "new count", "idle lead"})
+    void anyOtherCauseMakesAnOwnerReplaceableAlthoughMostAreDisconnected(String cause) {
+        int shard = recallForNewcomer();
+        Disconnection said = runs(1);
+        switch (cause) {
+            case "unheard grant" -> said = runs(0);
+            case "drain" -> amend("b", new Command.Amendment.Drained(true));
+            case "lower capacity" ->
+                cluster.apply(new Command.ReportShards(PAYMENTS, "b", incarnation("b"), 1, List.of()));
+            case "failing shard" ->
+                cluster.apply(new Command.ReportShards(
+                        PAYMENTS,
+                        "b",
+                        incarnation("b"),
+                        6,
+                        List.of(),
+                        Optional.of(List.of(new ShardFailure(shard, 1, true)))));
+            case "new count" -> cluster.apply(new Command.PutShards(PAYMENTS, 8));
+            default -> {
+                amend("a", new Command.Amendment.GivesUp(incarnation("a")));
+                said = new Disconnection(Availability.DISCONNECTED, new RunningWork(RunningWork.Lead.AWAITED, 1));
+            }
+        }
+
+        says("b", said);
+
+        assertThat(replaceable).containsExactly(incarnation("b"));
+    }
+
+    /** The owners that joined first are not typical of the group. */
+    @ParameterizedTest
+    @CsvSource({"AVAILABLE, RESPONSIVE, false", "RESPONSIVE, AVAILABLE, true"})
+    void aSampleDecidesAmongManyOwners(Availability ofMost, Availability ofFirstFifth, boolean isReplaceable) {
+        cluster.apply(new Command.PutShards(PAYMENTS, 602));
+        cluster.apply(new Command.ReportShards(PAYMENTS, "b", incarnation("b"), 2, List.of()));
+        for (int number = 0; number < 300; number++) {
+            String id = "m" + number;
+            long incarnation = cluster.in(PAYMENTS, TestCluster.current(id, 1));
+            cluster.apply(new Command.ReportShards(PAYMENTS, id, incarnation, 2, List.of()));
+            prober.answers.put(id, number < 60 ? ofFirstFifth : ofMost);
+        }
+        planFor(3);
+        recallFromBForD();
+
+        says("b", runs(1));
+
+        assertThat(replaceable).hasSize(isReplaceable ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebalancingPausesWhileAReportedOwnerHoldsARecalledShard(boolean isDrained) {
+        cluster.apply(new Command.PutShards(PAYMENTS, 60));
+        cluster.apply(new Command.ReportShards(PAYMENTS, "a", incarnation("a"), 60, List.of()));
+        cluster.apply(new Command.ReportShards(PAYMENTS, "b", incarnation("b"), 1, List.of()));
+        planFor(3);
+        recallFromBForD();
+        amend("b", new Command.Amendment.Drained(isDrained));
+        prober.reported.add("b");
+        planFor(20);
+        assertThat(cluster.state().shardSummary(PAYMENTS).orElseThrow().recalled())
+                .isEqualTo(1);
+
+        prober.reported.clear();
+        planFor(3);
+        assertThat(cluster.state().shardSummary(PAYMENTS).orElseThrow().recalled())
+                .isEqualTo(6);
+    }
+
     @Test
     void aShardThatIsSlowToStopKeepsNoOtherShardIdle() {
         takeShards(6);
@@ -267,6 +375,30 @@ class AvailabilityTest implements FailoverCoordinator.Log {
                 .forEach(id ->
                         cluster.apply(new Command.ReportShards(PAYMENTS, id, incarnation(id), capacity, List.of())));
         planFor(3);
+    }
+
+    private int recallForNewcomer() {
+        takeShards(6);
+        return recallFromBForD();
+    }
+
+    /** Lets the responsive member d join, recalls one of b's shards for it, and returns that shard. */
+    private int recallFromBForD() {
+        long newcomer = cluster.in(PAYMENTS, TestCluster.current("d", 1));
+        cluster.apply(new Command.ReportShards(PAYMENTS, "d", newcomer, 60, List.of()));
+        prober.answers.put("d", Availability.RESPONSIVE);
+        int shard = cluster.state()
+                .shardsOf(PAYMENTS, "b", incarnation("b"))
+                .orElseThrow()
+                .kept()
+                .getFirst()
+                .shard();
+        cluster.apply(new Command.MoveShards(PAYMENTS, List.of(new Command.ShardMove(newcomer, List.of(shard)))));
+        return shard;
+    }
+
+    private static Disconnection runs(int shards) {
+        return new Disconnection(Availability.DISCONNECTED, new RunningWork(RunningWork.Lead.UNUSED, shards));
     }
 
     private void planFor(int seconds) {

@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.processes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import io.groupmembership.testing.SilencingRelay;
@@ -42,7 +44,7 @@ class DisconnectedOwnersIT {
     }
 
     @TestFactory
-    List<DynamicTest> threeMembersRunSixShards() throws Exception {
+    List<DynamicTest> ownersLoseHttp() throws Exception {
         ProcessCluster cluster = ProcessCluster.create(directory).startAll();
         int port = cluster.url("node-1").getPort();
         FailoverTrials trials = new FailoverTrials(cluster, directory);
@@ -73,20 +75,48 @@ class DisconnectedOwnersIT {
                                 && !trial.wasRemoved(owners.get(2).agent()));
             };
         });
+        trials.add("no-new-connections-and-a-newcomer", trial -> {
+            List<Owner> owners = join(trial, port, 20, "a", "b", "c", "d");
+            // an agent reuses the connection of its last request for 45 s, so the newcomer joins later than that
+            FailoverTrial.Step fault = trial.keepsWorking(
+                    PAST_A_REMOVAL, () -> owners.forEach(owner -> owner.relay().silenceNewConnections()));
+            return () -> {
+                fault.take();
+                AgentProcess newcomer = trial.join("e");
+                trial.awaitThat("two shards have stopped", () -> trial.writers().size() == 18);
+                List<ProcessHandle> running = trial.writers();
+                trial.assertHolds(
+                        "the others run on",
+                        PAST_A_REMOVAL,
+                        () -> trial.writers().equals(running));
+                assertThat(trial.node()
+                                .get(trial.group().path() + "/problems")
+                                .json()
+                                .findValuesAsText("reason"))
+                        .contains("RebalancingBlocked");
+
+                owners.forEach(owner -> owner.relay().reset());
+                trial.awaitWriters(newcomer.pid(), 4);
+            };
+        });
         return trials.start();
     }
 
-    /** Starts the members a, b and c behind a relay each, and waits until each runs its share. */
     private List<Owner> joinThree(FailoverTrial trial, int port) throws Exception {
+        return join(trial, port, SHARDS, "a", "b", "c");
+    }
+
+    /** Starts the members behind a relay each, and waits until each runs its share. */
+    private List<Owner> join(FailoverTrial trial, int port, int shards, String... ids) throws Exception {
         trial.group().withPolicy(POLICY);
-        trial.divide(SHARDS);
+        trial.divide(shards);
         List<Owner> owners = new ArrayList<>();
-        for (String id : List.of("a", "b", "c")) {
+        for (String id : ids) {
             SilencingRelay relay = SilencingRelay.to(port);
             relays.add(relay);
             owners.add(new Owner(trial.joinThrough("http://127.0.0.1:" + relay.port(), id), relay));
         }
-        owners.forEach(owner -> trial.awaitWriters(owner.agent().pid(), SHARDS / 3));
+        owners.forEach(owner -> trial.awaitWriters(owner.agent().pid(), shards / ids.length));
         return owners;
     }
 }
