@@ -48,6 +48,8 @@ public record WorkloadProblem(String reason, String message, String state, Optio
                 .filter(problem -> !problem.work().equals(GroupProblem.LEAD)
                         || Optional.ofNullable(problem.incarnation()).equals(leader.map(MirroredMember::incarnation)))
                 .filter(problem -> !(leaderHasCommand && problem.reason().equals("LeaderHasNoCommand")))
+                // a warning about the leader must not hide idle shards, although both only degrade the group
+                .sorted(Comparator.comparing(problem -> !problem.severity().equals(GroupProblem.CRITICAL)))
                 .toList();
         boolean leaderIsStopping = pods.stream()
                 .anyMatch(pod -> Rollout.isStopping(pod)

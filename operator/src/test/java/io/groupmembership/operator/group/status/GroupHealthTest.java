@@ -183,6 +183,16 @@ final class GroupHealthTest {
     }
 
     @Test
+    void aWarningAboutTheLeaderDoesNotHideACriticalProblemOfTheShards() {
+        report("shards", "critical", "RebalancingBlocked", "");
+        GroupProblem ofShards = reported.getFirst();
+        report("lead", "warning", "LeaderDisconnected", "");
+        reported = List.of(reported.getFirst(), ofShards);
+
+        assertThat(row(Pod.SERVING)).isEqualTo("Degraded RebalancingBlocked");
+    }
+
+    @Test
     void shardsMayBeOnTheirWayToANewPod() {
         report("shards", "critical", "ShardsUnowned", "nobody owns 1 of 2 shards: shards are being assigned");
         assertThat(row(Pod.SERVING)).startsWith("Healthy");
