@@ -15,7 +15,9 @@ class LivenessSimulationTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
+            229, after a failed stop command, the time begins when the agent's other commands have ended
             1094, a new member that never gets a stream gets no shards
+            1338, a disconnected owner does not look connected when another of its shards stops
             2753, a pod whose application has restarted loses the lead although it reaches no node
             50910, a restarted agent is not taken for its lost predecessor
             53373, a free shard gets the room that was kept for a recalled one

@@ -29,6 +29,10 @@ public final class RequestRetrier<T> {
     private final Backoff backoff;
     private Optional<Request<T>> last = Optional.empty();
     private boolean failed;
+
+    /** The latest request that has ended, if it failed and some request has been due ever since. */
+    private Optional<Request<T>> lastFailed = Optional.empty();
+
     private long sentNanos;
     private int timeouts;
 
@@ -57,6 +61,7 @@ public final class RequestRetrier<T> {
         if (!request.equals(last)) {
             last = request;
             failed = false;
+            lastFailed = lastFailed.filter(_ -> request.isPresent());
             timeouts = request.isPresent() ? timeouts : 0;
             backoff.reset();
             slot.cancel();
@@ -78,15 +83,20 @@ public final class RequestRetrier<T> {
         }
     }
 
-    /** Whether the current request is of this kind, and its last attempt has failed. */
+    /**
+     * Whether the current request is of this kind, and the last attempt was too and has failed. So a request that
+     * replaces a failed one does not hide the failure while it is in flight.
+     */
     public boolean hasFailed(Predicate<T> kind) {
-        return failed && last.map(Request::content).filter(kind).isPresent();
+        return last.map(Request::content).filter(kind).isPresent()
+                && lastFailed.map(Request::content).filter(kind).isPresent();
     }
 
     /** @param failure empty if a node has accepted the request */
     public void onResponse(Optional<String> failure) {
         slot.release();
         failed = failure.isPresent();
+        lastFailed = last.filter(_ -> failed);
         // a socket's timer may end a little early
         boolean timedOut = timer.since(sentNanos).plusMillis(10).compareTo(timeout()) >= 0;
         timeouts = failed ? timeouts + (timedOut ? 1 : 0) : 0;
