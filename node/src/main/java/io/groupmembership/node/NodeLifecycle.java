@@ -7,7 +7,7 @@ import io.groupmembership.node.access.EvictionCauses;
 import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.detection.LeaderLoop;
 import io.groupmembership.node.detection.MemberNames;
-import io.groupmembership.node.detection.MonitorAssignments;
+import io.groupmembership.node.detection.MonitorAssignmentListener;
 import io.groupmembership.node.detection.PeerMessenger;
 import io.groupmembership.node.http.connection.ConnectionLimiter;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -120,7 +120,7 @@ public class NodeLifecycle {
         newMessenger.setDetector(newDetector);
         connections.setRenewalCheck(() -> newDetector.stats().isRenewalLate());
         newLeaderLoop.setProber(member -> newDetector.probe(member, LeaderLoop.REJOIN_REQUESTER));
-        raft.addListener(new MonitorAssignments(nodeId, raft, newDetector));
+        raft.addListener(new MonitorAssignmentListener(nodeId, raft, newDetector));
         raft.addListener(new MemberNames(newDetector));
         EvictionCauses causes =
                 new EvictionCauses(nodeId, pods, () -> raft.role().isLeader());

@@ -54,7 +54,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(NODE + ".monitor..", NODE + ".api..", NODE + ".http..")
                 .orShould()
                 .dependOnClassesThat()
-                .haveNameMatching(".*\\.(MonitorAssignments|PeerMessenger)")
+                .haveNameMatching(".*\\.(MonitorAssignmentListener|PeerMessenger)")
                 .check(classes);
     }
 

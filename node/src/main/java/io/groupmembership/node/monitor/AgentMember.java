@@ -157,7 +157,7 @@ final class AgentMember extends PingedMember implements AgentConnection.Owner {
     }
 
     private void preparePing(HeartbeatKey key, long sequence) {
-        context.out().bePing(key.id(), memberHash, incarnation(), epoch(), sequence, group.view, (int)
+        context.out().bePing(key.id(), memberHash, incarnation(), epoch(), sequence, group.view(), (int)
                 TimeUnit.NANOSECONDS.toMillis(pingSpacingNanos()));
         context.out().setFingerprint(fingerprint());
         addSeatAndPosition();
@@ -180,7 +180,7 @@ final class AgentMember extends PingedMember implements AgentConnection.Owner {
                         incarnation(),
                         epoch(),
                         nextSequence(),
-                        group.view,
+                        group.view(),
                         (int) TimeUnit.NANOSECONDS.toMillis(leaseNanos),
                         ackSentNanos);
         addSeatAndPosition();

@@ -10,6 +10,7 @@ import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
+import io.groupmembership.membership.detection.PingViewNumbers;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.protocol.heartbeat.Datagram;
 import io.groupmembership.protocol.heartbeat.DatagramPath;

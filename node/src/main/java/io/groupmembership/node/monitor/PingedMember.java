@@ -3,7 +3,7 @@ package io.groupmembership.node.monitor;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitoredMember;
-import io.groupmembership.node.monitor.PingViewNumbers.ViewNumber;
+import io.groupmembership.membership.detection.PingViewNumbers.ViewNumber;
 import io.groupmembership.node.monitor.TimerQueue.Timer;
 import io.groupmembership.protocol.lease.GrantedLease;
 import java.util.concurrent.TimeUnit;

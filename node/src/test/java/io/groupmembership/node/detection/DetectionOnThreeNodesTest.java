@@ -308,7 +308,7 @@ class DetectionOnThreeNodesTest {
                 heard.add(message);
                 messenger.onMessage(message);
             });
-            raft.addListener(new MonitorAssignments(nodeId, raft, detector));
+            raft.addListener(new MonitorAssignmentListener(nodeId, raft, detector));
             leaderLoop.start();
             var _ = beats.scheduleWithFixedDelay(this::beat, 0, BEAT.toMillis(), TimeUnit.MILLISECONDS);
         }

@@ -199,7 +199,11 @@ public class NodeMonitor {
         }
         monitor.setSeats(member.member().seats());
         updateFingerprint(monitor, member.fingerprint(), nowNanos);
-        onRevoked(monitor, member.member(), nowNanos);
+        Member.Revocation revocation = member.member().revocation();
+        if (revocation != null) {
+            monitor.revoke(revocation.reason(), nowNanos);
+            actions.reschedule(monitor);
+        }
     }
 
     /**
@@ -246,20 +250,6 @@ public class NodeMonitor {
         seats.forget(monitor);
         silent.remove(monitor);
         actions.onEnded(monitor);
-    }
-
-    /** Stops confirming a revoked member, so that its membership ends when its lease expires. */
-    public void onRevoked(Member member, long nowNanos) {
-        for (int seat : member.seatNumbers()) {
-            onRevoked(find(member.incarnation(), seat), member, nowNanos);
-        }
-    }
-
-    private void onRevoked(@Nullable MemberMonitor monitor, Member member, long nowNanos) {
-        if (monitor != null && member.revocation() != null) {
-            monitor.revoke(member.revocation().reason(), nowNanos);
-            actions.reschedule(monitor);
-        }
     }
 
     public void onPolicyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {

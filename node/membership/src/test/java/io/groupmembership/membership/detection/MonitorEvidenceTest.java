@@ -85,7 +85,7 @@ class MonitorEvidenceTest {
         // given
         node.startMonitoring(MonitorTranscript.member(1));
         node.runUntil(8_000);
-        node.monitor.onRevoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
+        node.revoke(1, LeaveReason.EVICTED);
 
         // when
         node.runUntil(22_000);

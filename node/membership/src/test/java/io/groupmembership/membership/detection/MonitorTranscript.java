@@ -99,6 +99,13 @@ final class MonitorTranscript implements MonitorActions {
         return monitor.onAssigned(member, nowNanos).orElseThrow();
     }
 
+    /** Assigns the member again in its current epoch, but revoked, as {@link MonitorAssignments} does. */
+    void revoke(int number, LeaveReason reason) {
+        int epoch = monitorOf(number).epoch();
+        var _ = monitor.onAssigned(
+                member(number, epoch, 0, Math.toIntExact(POLICY.leaseMillis()), POLICY, Optional.of(reason)), nowNanos);
+    }
+
     void fallsSilent(int number) {
         answering.remove("m-" + number);
     }

@@ -18,7 +18,7 @@ class RevokedMemberTest {
         node.startMonitoring(MonitorTranscript.member(1));
         node.runUntil(8_000);
         node.forgetLines();
-        node.monitor.onRevoked(MonitorTranscript.revoked(1, reason).member(), node.nowNanos());
+        node.revoke(1, reason);
     }
 
     @ParameterizedTest
@@ -49,7 +49,7 @@ class RevokedMemberTest {
         if (lastAckMillis > 8_000) {
             node.acked(node.monitorOf(1));
         }
-        node.monitor.onRevoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
+        node.revoke(1, LeaveReason.EVICTED);
 
         // when
         node.runUntil(endMillis + 6_000);
@@ -86,7 +86,7 @@ class RevokedMemberTest {
         node.startMonitoringSilent(MonitorTranscript.member(1, epoch, 0, MonitorTranscript.POLICY));
 
         // when
-        node.monitor.onRevoked(MonitorTranscript.revoked(1, LeaveReason.EVICTED).member(), node.nowNanos());
+        node.revoke(1, LeaveReason.EVICTED);
         node.runUntil(goesMillis);
 
         // then

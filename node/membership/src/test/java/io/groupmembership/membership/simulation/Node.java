@@ -12,8 +12,8 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.ViewChange;
-import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.membership.detection.MemberMonitor;
+import io.groupmembership.membership.detection.MonitorAssignments;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeFlapHistory;
 import io.groupmembership.membership.lead.LegacyHandovers;
@@ -22,7 +22,6 @@ import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.RestoreLeaseWait;
 import io.groupmembership.membership.state.SimulatedState;
 import io.groupmembership.protocol.Machine;
-import io.groupmembership.protocol.lease.OwnState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ final class Node extends Actor implements EventSink {
     /** Up to where it has the log itself, on its disk. */
     private int receivedTo = -1;
 
-    private LastChangeIndex lastChanges = new LastChangeIndex();
+    private MonitorAssignments assignments;
     private LegacyHandovers legacyHandovers = new LegacyHandovers();
     private RestoreLeaseWait restoreWait = new RestoreLeaseWait(0);
     private long bootId;
@@ -70,6 +70,7 @@ final class Node extends Actor implements EventSink {
         this.nodeId = "node-" + place;
         this.state = SimulatedState.create(simulation.cluster, simulation.parts);
         this.heartbeats = new NodeHeartbeats(simulation, this);
+        this.assignments = new MonitorAssignments(nodeId, this::read, heartbeats.loop);
         this.availability = new NodeAvailability(simulation, this);
     }
 
@@ -92,10 +93,10 @@ final class Node extends Actor implements EventSink {
         beats = 0;
         restoreWait = simulation.parts.restoreWait(clockNow());
         legacyHandovers = simulation.parts.legacyHandovers();
-        lastChanges = new LastChangeIndex();
         leaderRole = null;
         flapHistory = new NodeFlapHistory();
         heartbeats = new NodeHeartbeats(simulation, this);
+        assignments = new MonitorAssignments(nodeId, this::read, heartbeats.loop);
         availability = new NodeAvailability(simulation, this);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::beat);
         world.timer(this, world.now() + world.between(0, 100 * World.MILLI), this::lead);
@@ -130,7 +131,7 @@ final class Node extends Actor implements EventSink {
         appliedTo = diskTo;
         start();
         if (saved != null) {
-            reconcile();
+            onStateReplaced();
         }
     }
 
@@ -193,31 +194,12 @@ final class Node extends Actor implements EventSink {
                 || (simulation.plan.seed() % 3 == 0 && place % 2 == 0 && !simulation.plan.checksLiveness());
     }
 
-    private boolean sendsFingerprints() {
+    boolean sendsFingerprints() {
         return simulation.plan.hasIdleMembers() && !sendsWholeViews();
     }
 
-    private MonitoredMember withFingerprint(MonitoredMember one) {
-        return sendsFingerprints() && (one.assignmentEpoch() == 1 || simulation.parts.newMonitorsKnowFingerprints())
-                ? one.withFingerprint(state.fingerprint(one.group(), one.member()))
-                : one;
-    }
-
-    private int slot() {
-        return state.node(nodeId).map(NodeRecord::slot).orElse(Integer.MAX_VALUE);
-    }
-
-    Client.StateHint stateHintFor(MemberMonitor memberMonitor) {
-        MonitoredMember member = memberMonitor.member();
-        if (memberMonitor.fingerprint() != OwnState.NEEDS_STREAM
-                && memberMonitor.equals(heartbeats.monitor.find(memberMonitor.incarnation(), memberMonitor.seat()))
-                && memberMonitor.fingerprint() != state.fingerprint(member.group(), member.member())) {
-            throw new Violation("fingerprint: " + nodeId + " hides a change from " + member.memberId());
-        }
-        return new Client.StateHint(
-                state.viewNumber(member.group()),
-                sendsWholeViews() ? 0 : simulation.parts.ownPosition(lastChanges.positionOf(member.incarnation())),
-                memberMonitor.fingerprint());
+    private <T> T read(Function<MembershipState, T> reader) {
+        return reader.apply(state);
     }
 
     private void notifyStreams(LongPredicate incarnations) {
@@ -282,14 +264,16 @@ final class Node extends Actor implements EventSink {
                     SimulatedState.snapshot(from.get().state), simulation.cluster, simulation.parts);
             appliedTo = from.get().appliedTo;
             receivedTo = Math.max(receivedTo, appliedTo);
-            reconcile();
+            onStateReplaced();
         }
     }
 
+    private void onStateReplaced() {
+        assignments.onStateReplaced(state);
+        reconcile();
+    }
+
     private void reconcile() {
-        updateLiveNodes();
-        heartbeats.reconcile(members());
-        members().forEach(member -> lastChanges.add(member.incarnation(), state.position()));
         legacyHandovers.forgetAll();
         if (leaderRole != null) {
             state.shardedGroups().forEach(leaderRole::onShardsChanged);
@@ -305,12 +289,12 @@ final class Node extends Actor implements EventSink {
                         me.slot(),
                         (group, member) -> members.add(MonitoredMember.forSlot(
                                 me.slot(), group.group(), member, state.policy(group.group()), group.view()))));
-        members.replaceAll(this::withFingerprint);
         return members;
     }
 
     /** The monitor watches just those that the state gives to this node, each under the epoch that the state says. */
     void checkMonitoredMembers() {
+        heartbeats.loop.drain();
         List<MonitoredMember> members = members().stream()
                 .flatMap(member -> member.member().seatNumbers().stream().map(member::atSeat))
                 .filter(Objects::nonNull)
@@ -328,16 +312,12 @@ final class Node extends Actor implements EventSink {
         }
     }
 
-    private void updateLiveNodes() {
-        heartbeats.monitor.setNodes(
-                state.nodes().stream().filter(NodeRecord::live).toList());
-    }
-
     // ---- what applying changes
 
     @Override
     public void onViewChanged(ViewChange change) {
         simulation.checks.onViewInstalled(this, change);
+        assignments.onViewChanged(change);
         availability.onViewChanged(change);
         legacyHandovers.onViewChanged(state, change, clockNow());
         if (sendsWholeViews()) {
@@ -348,7 +328,6 @@ final class Node extends Actor implements EventSink {
     @Override
     public void onOwnStateChanged(GroupKey group, Set<Long> incarnations, long position) {
         if (simulation.parts.notifiesOwnStateChanges()) {
-            incarnations.forEach(incarnation -> lastChanges.add(incarnation, position));
             notifyStreams(incarnations::contains);
         }
         if (sendsFingerprints()) {
@@ -358,12 +337,8 @@ final class Node extends Actor implements EventSink {
                             .sum()) {
                 throw new Violation("next in line: the cache of " + nodeId + " is out of date");
             }
-            state.fingerprintsAfter(group, incarnations, slot()).forEach((incarnation, fingerprint) -> {
-                if (incarnations.contains(incarnation) || simulation.parts.notifiesNextInLine()) {
-                    heartbeats.monitor.updateFingerprint(incarnation, fingerprint, clockNow());
-                }
-            });
         }
+        assignments.onOwnStateChanged(group, incarnations, position);
     }
 
     @Override
@@ -378,6 +353,7 @@ final class Node extends Actor implements EventSink {
 
     @Override
     public void onRecovered() {
+        assignments.onRecovered();
         reconcile();
     }
 
@@ -386,45 +362,38 @@ final class Node extends Actor implements EventSink {
         if (member.assignmentEpoch() > 1) {
             simulation.takeoverNanos = world.now();
         }
-        int slot = slot();
-        if (member.seatsAt(slot) > 0) {
+        if (state.node(nodeId).filter(me -> member.seatsAt(me.slot()) > 0).isPresent()) {
             world.trace(() -> nodeId + " monitors " + NodeHeartbeats.describe(member) + " " + member.seats());
-            heartbeats.onAssigned(withFingerprint(MonitoredMember.forSlot(
-                    slot, group, member, simulation.parts.policyOfAssignment(policy, state.policy(group)), 0)));
-        } else {
-            heartbeats.monitor.stopMonitoring(member.incarnation());
         }
+        assignments.onAssigned(group, member, simulation.parts.policyOfAssignment(policy, state.policy(group)));
     }
 
     @Override
     public void onRemoved(GroupKey group, Member member) {
         notifyStreams(incarnation -> incarnation == member.incarnation());
-        heartbeats.monitor.updateFingerprint(member.incarnation(), OwnState.REMOVED, clockNow());
-        heartbeats.monitor.stopMonitoring(member.incarnation());
+        assignments.onRemoved(group, member);
     }
 
     @Override
     public void onRevoked(GroupKey group, Member member, GroupPolicy policy) {
         simulation.checks.onRevoked(this, member, simulation.log.entry(appliedTo));
-        heartbeats.monitor.onRevoked(member, clockNow());
+        assignments.onRevoked(group, member, policy);
     }
 
     @Override
     public void onPolicyChanged(GroupKey group, GroupPolicy policy) {
-        heartbeats.monitor.onPolicyChanged(group, policy, clockNow());
+        assignments.onPolicyChanged(group, policy);
     }
 
     @Override
     public void onNodeChanged(NodeRecord node) {
         world.trace(() -> nodeId + " applies: " + node.nodeId() + (node.live() ? " live" : " down"));
-        updateLiveNodes();
+        assignments.onNodeChanged(node);
     }
 
     @Override
     public void onBeatApplied(String ofNode, long nonce) {
-        if (ofNode.equals(nodeId)) {
-            heartbeats.monitor.onBeatApplied(nonce);
-        }
+        assignments.onBeatApplied(ofNode, nonce);
     }
 
     // ---- beats

@@ -8,18 +8,20 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.membership.detection.ChangeNotification;
+import io.groupmembership.membership.detection.LastChangeIndex;
 import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorActions;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.PeerProbe;
+import io.groupmembership.membership.detection.PingViewNumbers;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.peers.PeerMessage.SeatReport;
 import io.groupmembership.membership.peers.PeerMessage.SeatState;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.RunningWork;
 import io.groupmembership.protocol.lease.GrantedLease;
-import java.util.Collection;
+import io.groupmembership.protocol.lease.OwnState;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,9 @@ final class NodeHeartbeats implements MonitorActions {
     private final World world;
     private final Node node;
     final NodeMonitor monitor;
+    final PingViewNumbers views = new PingViewNumbers();
+    final LastChangeIndex lastChanges = new LastChangeIndex();
+    final MonitorLoop loop;
 
     /** How late every timer runs, as on a starved thread. */
     long lateNanos;
@@ -39,6 +44,7 @@ final class NodeHeartbeats implements MonitorActions {
     private final class Watch extends MemberMonitor {
         private final Client client;
         private final Client.Address address;
+        private final PingViewNumbers.ViewNumber view;
         private final Set<SeatState> reported = EnumSet.noneOf(SeatState.class);
         private long timer;
         private long ackSentNanos;
@@ -48,6 +54,7 @@ final class NodeHeartbeats implements MonitorActions {
             super(member, lease, nowNanos, firstNanos);
             client = simulation.clientOf(member.member());
             address = new Client.Address(node, member.incarnation(), member.seat(), member.assignmentEpoch());
+            view = views.acquire(member);
         }
     }
 
@@ -61,16 +68,7 @@ final class NodeHeartbeats implements MonitorActions {
                 this,
                 member -> world.between(0, member.policy().intervalMillis() * World.MILLI),
                 node::clockNow);
-    }
-
-    // ---- what the state says
-
-    void onAssigned(MonitoredMember member) {
-        monitor.onAssigned(member, node.clockNow());
-    }
-
-    void reconcile(Collection<MonitoredMember> members) {
-        monitor.reconcile(members, node.clockNow());
+        this.loop = new MonitorLoop(simulation, node, this);
     }
 
     // ---- timers
@@ -82,7 +80,9 @@ final class NodeHeartbeats implements MonitorActions {
 
     @Override
     public void onEnded(MemberMonitor memberMonitor) {
-        ((Watch) memberMonitor).hasEnded = true;
+        Watch ended = (Watch) memberMonitor;
+        ended.hasEnded = true;
+        views.release(ended.view);
     }
 
     @Override
@@ -108,8 +108,33 @@ final class NodeHeartbeats implements MonitorActions {
     public void ping(MemberMonitor memberMonitor, long sequence) {
         Watch pinged = (Watch) memberMonitor;
         long repeatNanos = memberMonitor.pingSpacingNanos();
-        Client.StateHint news = node.stateHintFor(memberMonitor);
+        Client.StateHint news = stateHintFor(pinged);
         simulation.toMember(node, pinged.client, member -> member.onPing(pinged.address, sequence, repeatNanos, news));
+    }
+
+    private Client.StateHint stateHintFor(Watch watch) {
+        if (loop.isIdle() && !watch.hasEnded) {
+            checkIsCurrent(watch);
+        }
+        return new Client.StateHint(
+                watch.view.view(),
+                node.sendsWholeViews() ? 0 : simulation.parts.ownPosition(lastChanges.positionOf(watch.incarnation())),
+                watch.fingerprint());
+    }
+
+    /** Checks that no change of the state was lost or undone on its way to the monitor. */
+    private void checkIsCurrent(Watch watch) {
+        MonitoredMember member = watch.member();
+        if (watch.fingerprint() != OwnState.NEEDS_STREAM
+                && watch.fingerprint() != node.state.fingerprint(member.group(), member.member())) {
+            throw new Violation("fingerprint: " + node.nodeId + " hides a change from " + member.memberId());
+        }
+        if (!watch.policy()
+                .equals(node.state
+                        .policy(member.group())
+                        .forMember(member.member().spec()))) {
+            throw new Violation("policy: " + node.nodeId + " monitors " + member.memberId() + " by an old policy");
+        }
     }
 
     @Override
@@ -157,7 +182,7 @@ final class NodeHeartbeats implements MonitorActions {
 
     private void confirm(Watch watch, long ackSentNanos, long leaseNanos) {
         long sequence = watch.nextSequence();
-        Client.StateHint news = node.stateHintFor(watch);
+        Client.StateHint news = stateHintFor(watch);
         simulation.toMember(
                 node,
                 watch.client,

@@ -76,6 +76,9 @@ final class Simulation {
     /** Whether people move the lead, and members have priorities. */
     boolean hasChoices;
 
+    /** Whether the changes of the state reach the monitors late and in portions: see {@link MonitorLoop}. */
+    boolean delaysMonitorUpdates;
+
     /** Lets a scenario choose what its agents run. */
     UnaryOperator<SimulatedAgentOptions> agentOptions = UnaryOperator.identity();
 
@@ -167,6 +170,7 @@ final class Simulation {
     }
 
     private void run() {
+        delaysMonitorUpdates = Math.floorMod(plan.seed(), 6) == 5;
         start();
         Faults.setUp(this);
         plan.faults().forEach(fault -> world.at(fault.atMillis() * World.MILLI, () -> fault.inject(this)));

@@ -1,37 +1,40 @@
-package io.groupmembership.node.detection;
+package io.groupmembership.membership.detection;
 
+import io.groupmembership.membership.EventSink;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.ViewChange;
-import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.node.monitor.FailureDetector;
-import io.groupmembership.node.raft.replica.Replica;
-import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.protocol.lease.OwnState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Makes the detector monitor the members that the replicated state assigns to this node. */
-public final class MonitorAssignments implements StateListener {
+public class MonitorAssignments implements EventSink {
     private static final int NOT_REGISTERED = -2;
 
+    /** The node's access to its replicated state. */
+    public interface StateReader {
+        <T> T read(Function<MembershipState, T> reader);
+    }
+
     private final String nodeId;
-    private final Replica replica;
-    private final FailureDetector detector;
+    private final StateReader replica;
+    private final MonitorUpdates detector;
     private int slot = NOT_REGISTERED;
 
-    public MonitorAssignments(String nodeId, Replica replica, FailureDetector detector) {
+    public MonitorAssignments(String nodeId, StateReader replica, MonitorUpdates detector) {
         this.nodeId = nodeId;
         this.replica = replica;
         this.detector = detector;
     }
 
-    @Override
+    /** Call this when the state was loaded from a snapshot. */
     public void onStateReplaced(MembershipState state) {
         slot = state.node(nodeId).map(NodeRecord::slot).orElse(NOT_REGISTERED);
         List<MonitoredMember> mine = new ArrayList<>();

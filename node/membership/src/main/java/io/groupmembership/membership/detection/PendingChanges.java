@@ -1,10 +1,8 @@
-package io.groupmembership.node.monitor;
+package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.detection.LastChangeIndex;
-import io.groupmembership.membership.detection.MonitoredMember;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,7 +18,7 @@ import java.util.Set;
  * each incarnation is kept, and one view number and one policy for each group. The loop takes the whole map in one
  * step, so callers wait at most for that step or for each other.
  */
-final class PendingChanges {
+public final class PendingChanges implements MonitorUpdates {
     /**
      * The changes since the last {@link #take}.
      *
@@ -54,11 +52,13 @@ final class PendingChanges {
     private final LastChangeIndex lastChanges = new LastChangeIndex();
     private boolean closed;
 
-    void monitor(MonitoredMember member) {
+    @Override
+    public void monitor(MonitoredMember member) {
         putUpdate(member.incarnation(), Optional.of(member));
     }
 
-    void forget(long incarnation) {
+    @Override
+    public void forget(long incarnation) {
         putUpdate(incarnation, Optional.empty());
     }
 
@@ -68,7 +68,8 @@ final class PendingChanges {
         }
     }
 
-    void retainOnly(Collection<MonitoredMember> members) {
+    @Override
+    public void retainOnly(Collection<MonitoredMember> members) {
         // built outside the lock, so that the loop need not wait for all members of a snapshot
         Map<Long, Optional<MonitoredMember>> retained = LinkedHashMap.newLinkedHashMap(members.size());
         for (MonitoredMember member : members) {
@@ -84,17 +85,20 @@ final class PendingChanges {
         }
     }
 
-    synchronized void onViewChanged(GroupKey group, long view) {
+    @Override
+    public synchronized void onViewChanged(GroupKey group, long view) {
         if (!closed) {
             views.put(group, view);
         }
     }
 
-    synchronized void onOwnStateChanged(Set<Long> incarnations, long position) {
+    @Override
+    public synchronized void onOwnStateChanged(Set<Long> incarnations, long position) {
         incarnations.forEach(incarnation -> lastChanges.add(incarnation, position));
     }
 
-    synchronized void onFingerprintChanged(long incarnation, long fingerprint) {
+    @Override
+    public synchronized void onFingerprintChanged(long incarnation, long fingerprint) {
         if (!closed) {
             fingerprints.put(incarnation, fingerprint);
             updates.computeIfPresent(incarnation, (_, update) -> update.map(one -> one.withFingerprint(fingerprint)));
@@ -105,14 +109,16 @@ final class PendingChanges {
         lastChanges.drainTo(target);
     }
 
-    synchronized void onPolicyChanged(GroupKey group, GroupPolicy policy) {
+    @Override
+    public synchronized void onPolicyChanged(GroupKey group, GroupPolicy policy) {
         if (!closed) {
             policies.put(group, policy);
         }
     }
 
     /** Records that a beat of this node was applied. The oldest ones are dropped if the loop does not take them. */
-    synchronized void onBeatApplied(long nonce) {
+    @Override
+    public synchronized void onBeatApplied(long nonce) {
         if (!closed) {
             nonces.add(nonce);
             if (nonces.size() > MAX_NONCES) {
@@ -121,7 +127,8 @@ final class PendingChanges {
         }
     }
 
-    synchronized void setLiveNodes(List<NodeRecord> live) {
+    @Override
+    public synchronized void setLiveNodes(List<NodeRecord> live) {
         liveNodes = live;
     }
 
@@ -146,7 +153,7 @@ final class PendingChanges {
     }
 
     /** Drops all further changes, because the loop has ended. */
-    synchronized void close() {
+    public synchronized void close() {
         closed = true;
         updates = new LinkedHashMap<>();
         views = new LinkedHashMap<>();

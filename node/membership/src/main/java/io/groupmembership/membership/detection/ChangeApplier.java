@@ -1,10 +1,7 @@
-package io.groupmembership.node.monitor;
+package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.NodeRecord;
-import io.groupmembership.membership.detection.LastChangeIndex;
-import io.groupmembership.membership.detection.MonitoredMember;
-import io.groupmembership.membership.detection.NodeMonitor;
-import io.groupmembership.node.monitor.PendingChanges.Changes;
+import io.groupmembership.membership.detection.PendingChanges.Changes;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -16,7 +13,7 @@ import java.util.function.LongSupplier;
  * Applies the changes that the event loop took from {@link PendingChanges} in portions, so that pings don't wait for a
  * burst of a hundred thousand joins. Used only on the event loop.
  */
-final class ChangeApplier {
+public final class ChangeApplier {
     private final NodeMonitor monitor;
     private final PingViewNumbers groups;
     private final LastChangeIndex lastChanges;
@@ -24,7 +21,7 @@ final class ChangeApplier {
     private Changes taken = Changes.NONE;
     private Iterator<Map.Entry<Long, Optional<MonitoredMember>>> remaining = Collections.emptyIterator();
 
-    ChangeApplier(NodeMonitor monitor, PingViewNumbers groups, LastChangeIndex lastChanges) {
+    public ChangeApplier(NodeMonitor monitor, PingViewNumbers groups, LastChangeIndex lastChanges) {
         this.monitor = monitor;
         this.groups = groups;
         this.lastChanges = lastChanges;
@@ -36,7 +33,7 @@ final class ChangeApplier {
      * @param maxMembers the limit on members to handle now
      * @return whether some are left for the next pass
      */
-    boolean apply(PendingChanges pending, int maxMembers, LongSupplier clock) {
+    public boolean apply(PendingChanges pending, int maxMembers, LongSupplier clock) {
         pending.moveLastChangesTo(lastChanges);
         if (!remaining.hasNext()) {
             taken = pending.take();

@@ -1,12 +1,10 @@
-package io.groupmembership.node.monitor;
+package io.groupmembership.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import io.groupmembership.node.monitor.PendingChanges.Changes;
-import io.groupmembership.protocol.HeartbeatMode;
-import java.time.Duration;
+import io.groupmembership.membership.detection.PendingChanges.Changes;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,7 +15,7 @@ class PendingChangesTest {
     private final PendingChanges pending = new PendingChanges();
 
     private void allKindsOfChanges() {
-        pending.monitor(DetectorFixture.member("payments", 7, HeartbeatMode.UDP, "h:1", Duration.ofSeconds(1)));
+        pending.monitor(MonitorTranscript.member(7));
         pending.onViewChanged(GROUP, 3);
         pending.onPolicyChanged(GROUP, GroupPolicy.DEFAULT);
         pending.onBeatApplied(11);
@@ -25,7 +23,7 @@ class PendingChangesTest {
 
     @Test
     void eachChangeIsTakenOnce() {
-        pending.setLiveNodes(DetectorFixture.live("node-1"));
+        pending.setLiveNodes(LiveNodes.named("node-1"));
         allKindsOfChanges();
 
         Changes first = pending.take();
@@ -35,7 +33,7 @@ class PendingChangesTest {
         assertThat(first.nonces()).containsExactly(11L);
         assertThat(pending.take())
                 .isEqualTo(new Changes(
-                        false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), DetectorFixture.live("node-1")));
+                        false, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), LiveNodes.named("node-1")));
     }
 
     /**
