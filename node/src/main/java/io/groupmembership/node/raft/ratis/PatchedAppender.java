@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
  * busy is lost.) Commits without {@link CommitNotificationPolicy} wait a few milliseconds for the next entry.
  *
+ * <p>While a large entry fills the connection for entries, it sends only heartbeats. Ratis would wait with the next
+ * entry, and send none. On a slow link, that lasts long enough for an election.
+ *
  * <p>It also carries out what {@link FollowerReconnectPolicy} and {@link LostReplyDetector} decide, and leaves
  * snapshots to {@link SnapshotSender}.
  */
@@ -109,7 +112,7 @@ final class PatchedAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
-        if (needsSnapshot) {
+        if (needsSnapshot || isEntryStreamFull()) {
             return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
         }
         resendIfReplyLost();
@@ -136,6 +139,10 @@ final class PatchedAppender extends GrpcLogAppender {
         if (needsSnapshot) {
             return getHeartbeatWaitTimeMs();
         }
+        if (isEntryStreamFull()) {
+            // nothing signals that there is room again, so Ratis polls too
+            return 1;
+        }
         long linger = lingerMillis();
         long millis = linger > 0 ? linger : super.getWaitTimeMs();
         if (!delayingCommit) {
@@ -144,6 +151,19 @@ final class PatchedAppender extends GrpcLogAppender {
         long left = COMMIT_DELAY_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
         delayingCommit = left > 0;
         return Math.min(millis, left);
+    }
+
+    private boolean isEntryStreamFull() {
+        return RatisInternals.isEntryStreamFull(this);
+    }
+
+    /**
+     * Ratis forgets a request after three seconds. Its heartbeats would then name an entry that is still being sent, and
+     * the follower's refusal would make it send that entry again.
+     */
+    @Override
+    public boolean hasPendingDataRequests() {
+        return super.hasPendingDataRequests() || isEntryStreamFull();
     }
 
     /**
@@ -158,7 +178,7 @@ final class PatchedAppender extends GrpcLogAppender {
 
     /**
      * Replaces dead connections. Nothing else would notice them, because a leader can work without one of its
-     * followers. This needs its own thread, because a full connection blocks the appender indefinitely.
+     * followers. This needs its own thread, because a dead connection for heartbeats can block the appender.
      */
     private void reconnectWhileSilent() {
         FollowerReconnectPolicy policy = new FollowerReconnectPolicy(System.nanoTime());

@@ -20,6 +20,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,8 @@ final class RatisInternals {
     private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
     private static final Field STUB = field(CLIENT.getReturnType(), "asyncStub");
+    private static final Field STREAMS = field(GrpcLogAppender.class, "appendLogRequestObserver");
+    private static final Field ENTRY_STREAM = field(STREAMS.getType(), "appendLog");
 
     private static final Field MAX_TIMEOUT =
             field(method("DivisionPropertiesImpl", "maxRpcTimeout").getDeclaringClass(), "rpcTimeoutMax");
@@ -170,6 +173,12 @@ final class RatisInternals {
     /** Returns the connection over which the appender sends entries. */
     static RaftServerProtocolServiceStub connection(GrpcLogAppender appender) {
         return (RaftServerProtocolServiceStub) read(STUB, call(CLIENT, appender));
+    }
+
+    /** Whether the appender would block if it sent entries now. */
+    static boolean isEntryStreamFull(GrpcLogAppender appender) {
+        Object streams = read(STREAMS, appender);
+        return streams != null && !((CallStreamObserver<?>) read(ENTRY_STREAM, streams)).isReady();
     }
 
     private static Method method(String className, String name, Class<?>... parameters) {
