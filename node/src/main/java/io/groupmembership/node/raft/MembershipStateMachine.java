@@ -15,6 +15,7 @@ import io.groupmembership.node.raft.ratis.CacheEvictionPatch;
 import io.groupmembership.node.raft.ratis.CommitNotificationPolicy;
 import io.groupmembership.node.raft.ratis.FollowerConfigurationPatch;
 import io.groupmembership.node.raft.ratis.InboundReachability;
+import io.groupmembership.node.raft.ratis.LargeEntryQueue;
 import io.groupmembership.node.raft.ratis.LogPurge;
 import io.groupmembership.node.raft.ratis.TransportHooks;
 import io.groupmembership.node.raft.replica.StateHolder;
@@ -78,6 +79,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final long logBytes;
     private final Snapshotter snapshotter;
     private final CommitNotificationPolicy urgency = new CommitNotificationPolicy(System.nanoTime());
+    private final LargeEntryQueue largeEntries = new LargeEntryQueue();
     private volatile @Nullable StorageFlusher flusher;
 
     /** What the state machine reports to its node, and what it needs from it. */
@@ -135,6 +137,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     @Override
     public CommitNotificationPolicy urgency() {
         return urgency;
+    }
+
+    @Override
+    public LargeEntryQueue largeEntries() {
+        return largeEntries;
     }
 
     static LogPosition.Condition conditionOf(RaftServer.Division division) {

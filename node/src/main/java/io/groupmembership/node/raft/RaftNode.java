@@ -23,6 +23,7 @@ import io.groupmembership.node.output.QueuedOutput;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.budget.StateBudget;
 import io.groupmembership.node.raft.commit.BatchSender;
+import io.groupmembership.node.raft.commit.CommitQueues;
 import io.groupmembership.node.raft.commit.GroupCommit;
 import io.groupmembership.node.raft.commit.GroupCommit.CommitStats;
 import io.groupmembership.node.raft.commit.ReadIndexRounds;
@@ -149,7 +150,7 @@ public final class RaftNode implements Replica {
             RaftServer server,
             RaftServer.Division division,
             BatchSender sender,
-            GroupCommit commit,
+            CommitQueues commit,
             LogPositionClient positions,
             ReadIndexRounds reads,
             PeerConditions conditions) {}
@@ -258,8 +259,7 @@ public final class RaftNode implements Replica {
                 .build();
         ClientReconnector reconnector = new ClientReconnector(client, this::startingNanos);
         BatchSender sender = new BatchSender(division, client, reconnector, scheduler);
-        GroupCommit commit = new GroupCommit(
-                new SecureRandom().nextLong(),
+        CommitQueues commit = new CommitQueues(
                 new GroupCommit.Limits(
                         settings.queueCapacity(),
                         NodeCapacity.queueBytes(),
@@ -334,7 +334,7 @@ public final class RaftNode implements Replica {
     }
 
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
-    private void catchUp(GroupCommit commit) {
+    private void catchUp(CommitQueues commit) {
         CompletableFuture<Void> reached = commit.barrier()
                 .thenCompose(_ -> enterRecoveryEpoch(commit))
                 .thenComposeAsync(
@@ -358,7 +358,7 @@ public final class RaftNode implements Replica {
      * believe that they are members until their leases expire. Until then nobody may join, because a joiner could
      * replace such a member.
      */
-    private CompletableFuture<?> enterRecoveryEpoch(GroupCommit commit) {
+    private CompletableFuture<?> enterRecoveryEpoch(CommitQueues commit) {
         epochReached = holder.read(MembershipState::recoveryEpoch) >= identity.recoveryEpoch();
         if (epochReached || identity.ownRecovery().isEmpty()) {
             return CompletableFuture.completedFuture(null);

@@ -164,7 +164,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
             case WORKING -> Optional.empty();
             case NO_MAJORITY -> Optional.of(new UnavailableException("no majority of the nodes answered", false));
             case OUTCOME_UNKNOWN -> Optional.of(new UnavailableException("no majority of the nodes answered", true));
-            case OVERLOADED -> Optional.of(new OverloadedException("16384 requests wait already"));
+            case OVERLOADED -> Optional.of(new OverloadedException("too slow", Duration.ofMillis(2_500)));
             case FAILING -> Optional.of(new IllegalStateException("secret of the inside"));
         };
     }

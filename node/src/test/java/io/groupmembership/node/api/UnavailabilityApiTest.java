@@ -65,7 +65,7 @@ class UnavailabilityApiTest {
     void overloadIsAnsweredWithARequestToComeBack() {
         replica.setMood(Mood.OVERLOADED);
 
-        put().statusCode(429).contentType(Problems.MEDIA_TYPE).header("Retry-After", "1");
+        put().statusCode(429).contentType(Problems.MEDIA_TYPE).header("Retry-After", "3");
     }
 
     @Test

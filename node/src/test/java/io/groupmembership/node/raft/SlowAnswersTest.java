@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -75,10 +77,14 @@ class SlowAnswersTest {
     }
 
     private CompletableFuture<BatchSender.Reply> barrierAmongBeats() {
+        return barrierAmongBeats(() -> true);
+    }
+
+    private CompletableFuture<BatchSender.Reply> barrierAmongBeats(BooleanSupplier stillAwaited) {
         var _ = scheduler.scheduleWithFixedDelay(() -> link.sendToLeader(BEAT), 0, 100, TimeUnit.MILLISECONDS);
         sequence++;
         return sender.send(
-                ByteString.copyFrom(EntryCodec.encode(new Batch(1, sequence, sequence, List.of()))), () -> true);
+                ByteString.copyFrom(EntryCodec.encode(new Batch(1, sequence, sequence, List.of()))), stillAwaited);
     }
 
     @Test
@@ -90,21 +96,23 @@ class SlowAnswersTest {
     }
 
     @Test
-    void aBarrierIsAnsweredAlthoughEachAnswerComesOnlyAfterTheNextAttempt() {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
+    void aBatchIsNotSentAgainJustBecauseItsAnswerIsLate() {
+        // given: the leader answers once the sender has found the answer late twice
+        AtomicInteger checks = new AtomicInteger();
+        long before = leader.status().state().lastLogIndex();
         leader.addListener(new StateListener() {
             @Override
             public void onApplied(long logIndex) {
                 await().dontCatchUncaughtExceptions()
                         .atMost(TestCluster.TIMEOUT.multipliedBy(2))
-                        .until(() -> ended.isDone() || leader.status().state().lastLogIndex() > logIndex);
+                        .until(() -> checks.get() > 2);
             }
         });
-        try {
-            assertThat(barrierAmongBeats()).succeedsWithin(TestCluster.TIMEOUT);
-        } finally {
-            ended.complete(null);
-        }
+        // when
+        assertThat(barrierAmongBeats(() -> checks.incrementAndGet() > 0)).succeedsWithin(TestCluster.TIMEOUT);
+
+        // then
+        assertThat(leader.status().state().lastLogIndex()).isEqualTo(before + 1);
     }
 
     @Test

@@ -56,8 +56,8 @@ public final class OpenApiCustomizer implements OASFilter {
             Map.entry("KeyReused", "The Idempotency-Key was used for another request before"),
             Map.entry(
                     "Overloaded",
-                    "The node has too many waiting requests, or the caller exceeds its rate limit;"
-                            + " nothing was changed"),
+                    "The node has too many waiting requests, the nodes take too long to replicate large values, or the"
+                            + " caller exceeds its rate limit; nothing was changed"),
             Map.entry(
                     "Unavailable",
                     "No majority of the nodes answered in time, or the caller's rights can't be checked now; the detail"

@@ -27,7 +27,7 @@ public final class ProblemMapper {
             case ExecutionException wrapper when wrapper.getCause() != null -> problemOf(wrapper.getCause(), requestId);
             case UnavailableException e when e.outcomeUnknown() -> Problems.outcomeUnknown(message(e));
             case UnavailableException e -> Problems.unavailable(message(e));
-            case OverloadedException e -> Problems.overloaded(message(e));
+            case OverloadedException e -> Problems.overloaded(message(e), e.retryAfter());
             case ClusterFullException e -> Problems.full("cluster-full", message(e));
             case FormatLevelException e when e.isUndecided() -> Problems.unavailable(message(e));
             // also if a node holds the format level: released clients know this code, and retry later

@@ -115,6 +115,10 @@ public final class Problems {
         return new ProblemException(problem(429, "overloaded", detail, null, null), RETRY_SOON);
     }
 
+    static ProblemException overloaded(String detail, Duration delay) {
+        return new ProblemException(problem(429, "overloaded", detail, null, null), retryAfter(delay));
+    }
+
     /** The caller, or its address, exceeds its rate limit. */
     public static ProblemException tooFast(String detail) {
         return new ProblemException(problem(429, "too-fast", detail, null, null), RETRY_SOON);
@@ -126,9 +130,11 @@ public final class Problems {
 
     /** @param retryAfter is rounded up to whole seconds */
     public static ProblemException unavailable(String detail, Duration retryAfter) {
-        return new ProblemException(
-                problem(503, "unavailable", detail, null, null),
-                Map.of("Retry-After", Long.toString(Math.ceilDiv(retryAfter.toNanos(), 1_000_000_000))));
+        return new ProblemException(problem(503, "unavailable", detail, null, null), retryAfter(retryAfter));
+    }
+
+    private static Map<String, String> retryAfter(Duration delay) {
+        return Map.of("Retry-After", Long.toString(Math.ceilDiv(delay.toNanos(), 1_000_000_000)));
     }
 
     public static ProblemException outcomeUnknown(String detail) {

@@ -55,7 +55,7 @@ public final class StateBudget implements GroupCommit.Admission {
     private volatile StateSize baseline = StateSize.ZERO;
     private volatile List<Limit> limits = List.of();
 
-    // used by the thread of GroupCommit only
+    // guarded by this object's lock
     private final List<Unapplied> unapplied = new ArrayList<>();
     private StateSize expected = StateSize.ZERO;
     private long measuredNanos;
@@ -147,6 +147,11 @@ public final class StateBudget implements GroupCommit.Admission {
         if (batch.stream().map(CommandRequest::command).noneMatch(StateSizeEstimator::mayGrow)) {
             return batch.stream().map(_ -> Optional.<RuntimeException>empty()).toList();
         }
+        return admitGrowth(batch, settled);
+    }
+
+    private synchronized List<Optional<RuntimeException>> admitGrowth(
+            List<CommandRequest> batch, CompletableFuture<?> settled) {
         List<StateSize> growths = holder.read(state ->
                 batch.stream().map(new StateSizeEstimator(state, nodes)::growth).toList());
         StateSize budget = new StateSize(minCapacity(StateSize::memoryBytes), minCapacity(StateSize::diskBytes));

@@ -32,11 +32,14 @@ import org.slf4j.LoggerFactory;
  * Sends a batch to the leader, and retries until there is an answer or nobody waits for one any more. If this node
  * leads, the batch goes directly to the local server, otherwise over one asynchronous client. A batch may therefore
  * reach the log more than once; the replicated state recognizes it.
+ *
+ * <p>A batch is sent again only if it is refused, the leader changes, or the connection fails or falls silent. A late
+ * answer is no reason, because a second copy would make a slow link slower still.
  */
 public final class BatchSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BatchSender.class);
     private static final long RETRY_MILLIS = 20;
-    private static final long ATTEMPT_TIMEOUT_MILLIS = 2_000;
+    private static final long CHECK_INTERVAL_MILLIS = 2_000;
 
     /**
      * The timeout of {@link #appendInTerm}. A leader that loses its majority steps down much sooner, which ends the
@@ -55,7 +58,7 @@ public final class BatchSender implements AutoCloseable {
     /** The leader's reply: the encoded results of the batch, and the index of its log entry */
     public record Reply(ByteString results, long logIndex) {}
 
-    /** The node that was asked no longer leads. */
+    /** The node that was asked no longer leads, or nobody waits for its answer any more. */
     private static final class SupersededException extends IOException {
         @Serial
         private static final long serialVersionUID = 1;
@@ -108,30 +111,51 @@ public final class BatchSender implements AutoCloseable {
         long callId = CallId.getAndIncrement();
         long sentNanos = System.nanoTime();
         CompletableFuture<RaftClientReply> sent = sendTo(leader, callId, batch);
-        // a late answer counts too: if commits are slow, the answer to the next attempt is just as late
+        // the answer of an earlier leader counts too
         var _ = sent.thenAccept(answer -> {
             reconnector.onReply(leader);
             if (answer.isSuccess()) {
                 reply.complete(new Reply(answer.getMessage().getContent(), answer.getLogIndex()));
             }
         });
-        CompletableFuture<RaftClientReply> inTime = sent.copy();
-        inFlight.put(callId, new Attempt(leader, inTime));
-        var _ = inTime.orTimeout(ATTEMPT_TIMEOUT_MILLIS * ElectionTimeout.factor(division), TimeUnit.MILLISECONDS)
-                .whenComplete((answer, failure) -> {
-                    inFlight.remove(callId);
-                    if (failure == null && answer.isSuccess()) {
+        Attempt attempt = new Attempt(leader, sent.copy());
+        inFlight.put(callId, attempt);
+        checkWhileUnanswered(attempt, stillAwaited);
+        var _ = attempt.sent.whenComplete((answer, failure) -> {
+            inFlight.remove(callId);
+            if (failure == null && answer.isSuccess()) {
+                return;
+            }
+            if (failure != null) {
+                LOG.debug("a batch did not reach {}", leader, failure);
+                if (!leader.equals(division.getId()) && !(causeOf(failure) instanceof SupersededException)) {
+                    reconnector.onFailure(leader, sentNanos, causeOf(failure));
+                }
+            } else {
+                LOG.debug("{} refused a batch", leader, answer.getException());
+            }
+            retry(batch, stillAwaited, reply);
+        });
+    }
+
+    /** Ends the attempt if nobody waits for it. Replaces a silent connection, which fails the attempt too. */
+    private void checkWhileUnanswered(Attempt attempt, BooleanSupplier stillAwaited) {
+        long sinceNanos = System.nanoTime();
+        var _ = attempt.sent
+                .copy()
+                .orTimeout(CHECK_INTERVAL_MILLIS * ElectionTimeout.factor(division), TimeUnit.MILLISECONDS)
+                .whenComplete((_, timeout) -> {
+                    if (attempt.sent.isDone()) {
                         return;
                     }
-                    if (failure != null) {
-                        LOG.debug("a batch did not reach {}", leader, failure);
-                        if (!leader.equals(division.getId()) && !(causeOf(failure) instanceof SupersededException)) {
-                            reconnector.onFailure(leader, sentNanos, causeOf(failure));
-                        }
-                    } else {
-                        LOG.debug("{} refused a batch", leader, answer.getException());
+                    if (!attempt.to.equals(division.getId())) {
+                        reconnector.onFailure(attempt.to, sinceNanos, timeout);
                     }
-                    retry(batch, stillAwaited, reply);
+                    if (stillAwaited.getAsBoolean()) {
+                        checkWhileUnanswered(attempt, stillAwaited);
+                    } else {
+                        attempt.sent.completeExceptionally(new SupersededException("nobody waits for the answer"));
+                    }
                 });
     }
 
@@ -144,7 +168,8 @@ public final class BatchSender implements AutoCloseable {
             return CompletableFuture.failedFuture(
                     new UnavailableException("this node does not lead in term " + term + "; nothing was done", false));
         }
-        return sendTo(division.getId(), CallId.getAndIncrement(), Message.valueOf(batch))
+        RaftClientRequest request = request(division.getId(), CallId.getAndIncrement(), Message.valueOf(batch));
+        return SameThreadRequests.submit(division.getRaftServer(), request)
                 .orTimeout(IN_TERM_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(answer -> {
                     if (!answer.isSuccess()) {
@@ -170,8 +195,8 @@ public final class BatchSender implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<RaftClientReply> sendTo(RaftPeerId leader, long callId, Message batch) {
-        RaftClientRequest request = RaftClientRequest.newBuilder()
+    private RaftClientRequest request(RaftPeerId leader, long callId, Message batch) {
+        return RaftClientRequest.newBuilder()
                 .setClientId(clientId)
                 .setServerId(leader)
                 .setGroupId(groupId)
@@ -179,10 +204,15 @@ public final class BatchSender implements AutoCloseable {
                 .setMessage(batch)
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
+    }
+
+    private CompletableFuture<RaftClientReply> sendTo(RaftPeerId leader, long callId, Message batch) {
+        RaftClientRequest request = request(leader, callId, batch);
         try {
             if (leader.equals(division.getId())) {
-                return SameThreadRequests.submit(division.getRaftServer(), request);
+                return SameThreadRequests.submitInTurn(division.getRaftServer(), request);
             }
+            reconnector.onBatchSent(leader, batch.getContent().size());
             client.getClientRpc()
                     .addRaftPeers(List.copyOf(division.getRaftConf().getAllPeers()));
             return client.getClientRpc().sendRequestAsyncUnordered(request);

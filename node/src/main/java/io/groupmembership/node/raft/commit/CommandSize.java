@@ -11,9 +11,12 @@ final class CommandSize {
     static int estimate(Command command) {
         return switch (command) {
             case Command.Join join ->
-                join.joiners().stream()
-                        .mapToInt(j -> 16 + j.spec().packedBytes())
-                        .sum();
+                40
+                        + join.group().namespace().length()
+                        + join.group().name().length()
+                        + join.joiners().stream()
+                                .mapToInt(j -> 16 + j.spec().packedBytes())
+                                .sum();
             case Command.Remove remove -> 400 * remove.targets().size();
             case Command.RevokeSuspected revoke -> 400 * revoke.members().size();
             case Command.MoveSeats move -> 64 + 480 * move.moves().size();

@@ -6,6 +6,7 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.membership.format.EntryCodec;
 import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.state.StateSizeEstimator;
+import io.groupmembership.node.raft.ratis.SendWindow;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import java.util.ArrayDeque;
@@ -22,6 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -36,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * that were just answered ({@link BatchLinger}).
  *
  * <p>Requests beyond the {@link Limits} are refused at once. One batch is in flight, of at most {@value #MAX_REQUESTS}
- * requests or {@value #MAX_BYTES} bytes. Every caller gets an answer within the request timeout; requests that are
- * still queued then are never sent.
+ * requests or {@value #MAX_BYTES} bytes. It is smaller if the {@link SendWindow} is. Every caller gets an answer within
+ * the request timeout; requests that are still queued then are never sent.
  *
  * <p>This class is long because the queue, the readers and the batch in flight change together, under one lock.
  */
@@ -60,6 +62,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
     private final ArrayDeque<PendingRead> readers = new ArrayDeque<>();
+    private final SendWindow window = new SendWindow();
     private long queuedBytes;
     private @Nullable InFlightBatch inFlight;
     private BatchLinger linger = BatchLinger.NONE;
@@ -76,7 +79,7 @@ public final class GroupCommit implements AutoCloseable {
         CompletableFuture<BatchSender.Reply> send(ByteString batch, BooleanSupplier wanted);
     }
 
-    /** Decides which requests of a batch may go into the log. Called for one batch after the other. */
+    /** Decides which requests of a batch may go into the log. Must be thread-safe. */
     public interface Admission {
         /**
          * @param settled completes once this node has applied the batch, or has given it up
@@ -183,6 +186,21 @@ public final class GroupCommit implements AutoCloseable {
         return hasRoom ? null : new OverloadedException(waiting + " " + what + " are already waiting; try again later");
     }
 
+    /** Refuses the requests that have been in the queue for at least this long. */
+    void refuseQueued(long minWaitNanos, Supplier<RuntimeException> reason) {
+        List<PendingWrite> refused = new ArrayList<>();
+        lock.lock();
+        try {
+            long maxDeadlineNanos = clock.getAsLong() - minWaitNanos + limits.timeoutNanos;
+            while (!queue.isEmpty() && maxDeadlineNanos - queue.peek().deadlineNanos >= 0) {
+                refused.add(dequeue());
+            }
+        } finally {
+            lock.unlock();
+        }
+        refused.forEach(waiting -> waiting.result.completeExceptionally(reason.get()));
+    }
+
     public CommitStats stats() {
         lock.lock();
         try {
@@ -279,13 +297,14 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * Takes as many requests as fit into a batch, by their {@link CommandPriority}. The batch is in the order of
-     * arrival.
+     * Takes as many requests as fit into a batch, by their {@link CommandPriority}. Those that go first may
+     * exceed the window. The batch is in the order of arrival.
      */
     private List<PendingWrite> takeRequests() {
         List<PendingWrite> all = List.copyOf(queue);
         queue.clear();
-        if (all.size() <= MAX_REQUESTS && queuedBytes <= MAX_BYTES) {
+        long windowBytes = Math.min(window.bytes(clock.getAsLong()), MAX_BYTES);
+        if (all.size() <= MAX_REQUESTS && queuedBytes <= windowBytes) {
             queuedBytes = 0;
             return all;
         }
@@ -295,7 +314,7 @@ public final class GroupCommit implements AutoCloseable {
         BitSet chosen = new BitSet();
         int bytes = 0;
         for (int i : IntStream.concat(first.stream(), rest).limit(MAX_REQUESTS).toArray()) {
-            if (i > 0 && bytes + all.get(i).bytes > MAX_BYTES) {
+            if (i > 0 && bytes + all.get(i).bytes > (first.get(i) ? MAX_BYTES : windowBytes)) {
                 break;
             }
             bytes += all.get(i).bytes;
@@ -352,6 +371,8 @@ public final class GroupCommit implements AutoCloseable {
             answered++;
             long now = clock.getAsLong();
             answeredNanos += now - sentNanos;
+            window.onBatchEnded(
+                    content.requests.stream().mapToLong(PendingWrite::bytes).sum(), now - sentNanos, now);
             linger = content.full
                     ? BatchLinger.NONE
                     : BatchLinger.after(content.requests.size(), queue.size(), sentNanos, now);
@@ -498,5 +519,15 @@ public final class GroupCommit implements AutoCloseable {
      * @param answeredNanos the total time that these took
      */
     public record CommitStats(
-            long batches, long requests, int queued, int inFlight, long answered, long answeredNanos) {}
+            long batches, long requests, int queued, int inFlight, long answered, long answeredNanos) {
+        CommitStats plus(CommitStats other) {
+            return new CommitStats(
+                    batches + other.batches,
+                    requests + other.requests,
+                    queued + other.queued,
+                    inFlight + other.inFlight,
+                    answered + other.answered,
+                    answeredNanos + other.answeredNanos);
+        }
+    }
 }

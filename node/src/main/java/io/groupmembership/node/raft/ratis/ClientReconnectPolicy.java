@@ -9,6 +9,8 @@ import java.time.Duration;
  * <ol>
  *   <li>A connection that reports an error is replaced.
  *   <li>If a request is late, the connection is replaced only if nothing else has been answered since.
+ *   <li>Requests wait behind a large batch, so none is late until the batch would have arrived at 2 Mbit/s. Ratis's
+ *       client does not tell how much it has sent.
  *   <li>A new connection has four seconds for its first answer, because setting it up takes several round trips.
  *       On a starting node, it has longer: see {@link FirstAnswerTimeout}.
  *   <li>Requests that were sent before the connection was opened don't count: they may report the end of the old one.
@@ -20,7 +22,10 @@ final class ClientReconnectPolicy {
 
     private static final long FIRST_ANSWER_NANOS = Duration.ofSeconds(4).toNanos();
 
+    private static final long NANOS_PER_BYTE = 4_000;
+
     private long openedNanos;
+    private long sendingUntilNanos;
     private boolean replaced;
     private boolean answered;
     private long answeredNanos;
@@ -28,6 +33,11 @@ final class ClientReconnectPolicy {
     /** @param openedNanos when the first request was sent */
     ClientReconnectPolicy(long openedNanos) {
         this.openedNanos = openedNanos;
+        this.sendingUntilNanos = openedNanos;
+    }
+
+    void onBatchSent(int bytes, long nowNanos) {
+        sendingUntilNanos = nowNanos + Math.max(sendingUntilNanos - nowNanos, bytes * NANOS_PER_BYTE);
     }
 
     void onReply(long nowNanos) {
@@ -45,7 +55,7 @@ final class ClientReconnectPolicy {
         boolean silent = answered
                 ? answeredNanos - sentNanos < 0
                 : nowNanos - openedNanos >= FirstAnswerTimeout.nanos(FIRST_ANSWER_NANOS, startingNanos);
-        return silent && onError(sentNanos, nowNanos);
+        return silent && nowNanos - sendingUntilNanos >= 0 && onError(sentNanos, nowNanos);
     }
 
     /** Returns whether to replace the connection after a request that failed with an error. */

@@ -23,6 +23,11 @@ public final class ClientReconnector {
         this.client = client;
     }
 
+    public synchronized void onBatchSent(RaftPeerId peer, int bytes) {
+        long now = System.nanoTime();
+        connections.computeIfAbsent(peer, _ -> new ClientReconnectPolicy(now)).onBatchSent(bytes, now);
+    }
+
     /** Records any answer, even a late one or a refusal. */
     public synchronized void onReply(RaftPeerId peer) {
         long now = System.nanoTime();

@@ -26,6 +26,17 @@ public record SameThreadRequests(RaftServer server) implements InvocationHandler
                 new SameThreadRequests(server));
     }
 
+    /** Submits a request, after its wait in the {@link LargeEntryQueue} if it is a large batch. */
+    public static CompletableFuture<RaftClientReply> submitInTurn(RaftServer server, RaftClientRequest request) {
+        try {
+            return TransportHooks.of(server.getDivision(request.getRaftGroupId()))
+                    .largeEntries()
+                    .submit(request, () -> submit(server, request));
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(new CompletionException(e));
+        }
+    }
+
     public static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
         try {
             return ((RaftClientAsynchronousProtocol) server.getDivision(request.getRaftGroupId()))
@@ -40,16 +51,19 @@ public record SameThreadRequests(RaftServer server) implements InvocationHandler
      * its stream for that reason, so each retry would cost both nodes a TLS handshake.
      */
     private static RaftClientReply withoutNotReadyReason(RaftClientRequest request, RaftClientReply reply) {
-        return reply.getLeaderNotReadyException() == null
-                ? reply
-                : RaftClientReply.newBuilder().setRequest(request).build();
+        return reply.getLeaderNotReadyException() == null ? reply : refusal(request);
+    }
+
+    /** Returns a refusal without a reason, after which the client keeps its stream. */
+    static RaftClientReply refusal(RaftClientRequest request) {
+        return RaftClientReply.newBuilder().setRequest(request).build();
     }
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("submitClientRequestAsync")) {
             RaftClientRequest request = (RaftClientRequest) arguments[0];
-            return submit(server, request).thenApply(reply -> withoutNotReadyReason(request, reply));
+            return submitInTurn(server, request).thenApply(reply -> withoutNotReadyReason(request, reply));
         }
         try {
             return method.invoke(server, arguments);

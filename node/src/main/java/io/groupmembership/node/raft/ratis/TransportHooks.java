@@ -11,6 +11,8 @@ public interface TransportHooks {
 
     CommitNotificationPolicy urgency();
 
+    LargeEntryQueue largeEntries();
+
     InboundReachability reachability();
 
     /** Returns this node's answer to {@link LogPositionService}. */

@@ -2,15 +2,12 @@ package io.groupmembership.node.raft.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.format.EntryCodec;
-import io.groupmembership.membership.format.ResultCodec;
 import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
@@ -18,7 +15,6 @@ import io.groupmembership.node.raft.replica.UnavailableException;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +32,7 @@ class GroupCommitTest {
     private static final int TOO_LARGE = -1;
 
     private final AtomicLong skippedNanos = new AtomicLong();
-    private final Leader leader = new Leader();
+    private final ManualLeader leader = new ManualLeader();
     private final CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
     private GroupCommit commit = started(10_000);
 
@@ -69,41 +63,6 @@ class GroupCommitTest {
     @AfterEach
     void close() {
         commit.close();
-    }
-
-    /** Takes batches and answers when the test says so. */
-    private static final class Leader implements GroupCommit.Sender {
-        private record Taken(Batch batch, CompletableFuture<BatchSender.Reply> reply, BooleanSupplier wanted) {}
-
-        private final List<Taken> taken = Collections.synchronizedList(new ArrayList<>());
-
-        @Override
-        public CompletableFuture<BatchSender.Reply> send(ByteString batch, BooleanSupplier wanted) {
-            byte[] stamped = ByteString.copyFrom(EntryCodec.stamp("node-1", 0))
-                    .concat(batch)
-                    .toByteArray();
-            Taken next = new Taken(EntryCodec.decode(stamped).batch(), new CompletableFuture<>(), wanted);
-            taken.add(next);
-            return next.reply;
-        }
-
-        Batch awaitBatch(int index) {
-            await().atMost(TIMEOUT).until(() -> taken.size() > index);
-            return taken.get(index).batch;
-        }
-
-        void answer(int index) {
-            Taken answered = taken.get(index);
-            List<Result> results = new ArrayList<>();
-            for (CommandRequest request : answered.batch.requests()) {
-                results.add(new Result.Written(keyNumber(request), true));
-            }
-            answered.reply.complete(new BatchSender.Reply(ByteString.copyFrom(ResultCodec.encode(results)), index));
-        }
-
-        private static long keyNumber(CommandRequest request) {
-            return Long.parseLong(((Command.KvPut) request.command()).key());
-        }
     }
 
     private static CommandRequest put(int key) {
@@ -149,6 +108,22 @@ class GroupCommitTest {
 
         assertThat(leader.awaitBatch(1).requests()).hasSize(2).endsWith(leave);
         assertThat(commit.stats().queued()).isEqualTo(6);
+    }
+
+    @Test
+    void afterASlowBatchTheNextIsSmall() {
+        var _ = commit.submit(put(0));
+        leader.awaitBatch(0);
+        for (int i = 1; i <= 100; i++) {
+            var _ = commit.submit(new CommandRequest(
+                    Optional.empty(), new Command.KvPut("" + i, new byte[8_000], new KvCondition.Always())));
+        }
+
+        for (int batch = 0; batch < 2; batch++) {
+            skippedNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            leader.answer(batch);
+            assertThat(leader.awaitBatch(batch + 1).requests()).hasSize(8);
+        }
     }
 
     @Test
@@ -322,7 +297,7 @@ class GroupCommitTest {
                 .isInstanceOfSatisfying(
                         UnavailableException.class,
                         e -> assertThat(e.outcomeUnknown()).isTrue());
-        assertThat(leader.taken.getFirst().wanted.getAsBoolean())
+        assertThat(leader.taken.getFirst().wanted().getAsBoolean())
                 .as("it is not sent again")
                 .isFalse();
     }

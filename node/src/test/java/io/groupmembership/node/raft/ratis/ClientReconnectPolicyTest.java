@@ -37,6 +37,17 @@ class ClientReconnectPolicyTest {
     }
 
     @Test
+    void aConnectionIsNotSilentWhileALargeBatchMayStillBeOnItsWay() {
+        connection.onReply(10 * SECOND);
+        connection.onBatchSent(1_000_000, 11 * SECOND);
+        connection.onBatchSent(100, 12 * SECOND);
+
+        assertThat(LongStream.rangeClosed(12, 16)
+                        .filter(now -> connection.onTimeout((now - 1) * SECOND, 0, now * SECOND)))
+                .containsExactly(15L);
+    }
+
+    @Test
     void anErrorReplacesTheConnectionUnlessItComesFromTheOldOne() {
         assertThat(connection.onError(0, 1)).isTrue();
         assertThat(connection.onError(0, SECOND)).isFalse();
