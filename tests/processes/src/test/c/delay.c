@@ -1,7 +1,7 @@
 /*
- * Holds each packet of netfilter's queue 0 for so many milliseconds, in order. Not every kernel has netem.
+ * Holds each packet of one of netfilter's queues for so many milliseconds, in order. Not every kernel has netem.
  *
- *   delay MILLISECONDS
+ *   delay QUEUE MILLISECONDS
  *
  * Prints a line when it is ready, and ends with its standard input.
  */
@@ -22,7 +22,7 @@
 #define PLACES 65536
 
 static struct { unsigned id; long due; } held[PLACES];
-static int kernel;
+static int kernel, queue;
 
 static long now(void) {
   struct timespec time;
@@ -35,13 +35,16 @@ static void tell(int type, int attribute, const void *value, size_t length) {
   message.head.nlmsg_len = NLMSG_LENGTH(sizeof message.family + NLA_HDRLEN + NLA_ALIGN(length));
   message.head.nlmsg_type = NFNL_SUBSYS_QUEUE << 8 | type;
   message.head.nlmsg_flags = NLM_F_REQUEST;
+  message.family.res_id = htons(queue);
   message.attribute = (struct nlattr){NLA_HDRLEN + length, attribute};
   memcpy(message.value, value, length);
   if (send(kernel, &message, message.head.nlmsg_len, 0) < 0) exit(1);
 }
 
 int main(int count, char **arguments) {
-  long millis = count == 2 ? atol(arguments[1]) : 0;
+  if (count != 3) return 2;
+  queue = atoi(arguments[1]);
+  long millis = atol(arguments[2]);
   unsigned first = 0, next = 0;
   int room = 16 << 20;
   kernel = socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER);

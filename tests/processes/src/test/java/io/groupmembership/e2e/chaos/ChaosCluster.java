@@ -47,6 +47,8 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     private static final Duration POWER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration PAST_THE_DNS_CACHE = Duration.ofSeconds(2);
+    private static final Duration STALE_DNS_TIME = Duration.ofSeconds(5);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     final Network network;
     final LinkFaults links;
@@ -134,6 +136,11 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     /** The nodes of which a cluster at rest consists. */
     List<ChaosNode> usual() {
         return nodes.subList(0, NODES);
+    }
+
+    /** The usual nodes, and the two more that have a place. */
+    List<ChaosNode> all() {
+        return List.copyOf(nodes);
     }
 
     /** The nodes that should run, paused or not. */
@@ -230,6 +237,26 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
     void breakDns(NameServers.State state) throws InterruptedException {
         hosts().dns().set(state);
         Thread.sleep(PAST_THE_DNS_CACHE);
+    }
+
+    /**
+     * Restarts each of these nodes at the former address of the next. DNS has the old addresses until five seconds after
+     * the nodes are up. If another fault keeps one from starting, DNS is corrected without it.
+     */
+    void exchangeAddresses(List<ChaosNode> moving) throws IOException, InterruptedException {
+        moving.forEach(this::kill);
+        network.rotateAddresses(moving.stream().map(node -> node.place).toList());
+        for (ChaosNode node : moving) {
+            start(node);
+        }
+        long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
+        for (ChaosNode node : moving) {
+            while (System.nanoTime() - deadlineNanos < 0 && !node.passesProbe("live")) {
+                Thread.sleep(POLL);
+            }
+        }
+        Thread.sleep(STALE_DNS_TIME);
+        hosts().dns().update(network);
     }
 
     /** As {@code gm up} and Kubernetes do. */
@@ -360,6 +387,16 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
         return Optional.of(left);
     }
 
+    /** Adds nodes until the cluster has so many, and returns them all. */
+    List<ChaosNode> growTo(int size) throws InterruptedException {
+        List<ChaosNode> members = nodes.subList(0, size);
+        Optional<String> left = bringIn(members, REPAIR_TIMEOUT);
+        if (left.isPresent()) {
+            throw new IllegalStateException("the rig did not grow: " + left.get());
+        }
+        return members;
+    }
+
     // ---- healing
 
     /** Ends every fault but those of the configuration. */
@@ -401,11 +438,7 @@ final class ChaosCluster implements Nodes, StartedResources.Part {
 
     private boolean isServing() throws InterruptedException {
         for (ChaosNode node : usual()) {
-            try {
-                if (node.api().get("/q/health/ready").status() != 200) {
-                    return false;
-                }
-            } catch (IOException e) {
+            if (!node.passesProbe("ready")) {
                 return false;
             }
         }

@@ -18,7 +18,7 @@ class ChaosIT {
      * The first two rounds of this seed wipe, pause and kill nodes, fill a disk, and cut off the leader. In the third,
      * DNS hangs and the leader's machine is lost.
      */
-    private static final long SEED = Long.getLong("gm.seed", 3_455_735);
+    private static final long SEED = Long.getLong("gm.seed", 26_972_428);
 
     private static final double SHARE_OF_A_FULL_STATE = 0.2;
 

@@ -117,6 +117,15 @@ final class ChaosNode {
         return admin().get("/v1/raft").json();
     }
 
+    /** @param probe live or ready */
+    boolean passesProbe(String probe) throws InterruptedException {
+        try {
+            return api().get("/q/health/" + probe).status() == 200;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     // ---- life and death
 
     synchronized void start() throws IOException {

@@ -178,6 +178,54 @@ enum Fault {
         }
     },
 
+    /** Two nodes, or all, restart at each other's addresses, and DNS is stale for a while. */
+    EXCHANGED_ADDRESSES {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            List<ChaosNode> nodes = some(rig, 2 + random.nextInt(2), random);
+            rig.exchangeAddresses(nodes);
+            return names(nodes);
+        }
+    },
+
+    /** Each node can send only 5 to 20 Mbit/s, and clients write large values for ten seconds. */
+    LOW_BANDWIDTH {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            int megabits = random.nextInt(5, 21);
+            for (ChaosNode node : rig.all()) {
+                rig.network.limitBandwidth(node.place, megabits);
+            }
+            try (LargeWriters _ = new LargeWriters(rig.apis())) {
+                Thread.sleep(Duration.ofSeconds(10));
+            }
+            return megabits + " Mbit/s";
+        }
+    },
+
+    /** Each new connection between nodes takes 2.5 s, and one node is killed. */
+    SLOW_CONNECTIONS {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            ChaosNode node = oneOrLeader(rig, random);
+            rig.links.slowNewConnections();
+            rig.kill(node);
+            return "and kill " + node.nodeId;
+        }
+    },
+
+    /** A firewall in front of one node, or of each, passes only the connections that are open already. */
+    FIREWALL {
+        @Override
+        String strike(ChaosCluster rig, SplittableRandom random) throws IOException, InterruptedException {
+            List<ChaosNode> nodes = random.nextBoolean() ? List.of(oneOrLeader(rig, random)) : rig.usual();
+            for (ChaosNode node : nodes) {
+                rig.network.blockNewConnections(node.place);
+            }
+            return names(nodes);
+        }
+    },
+
     /** The machine of one node, or those of all at once, lose power, and what was not synced. */
     POWER_LOSS {
         @Override
@@ -204,11 +252,7 @@ enum Fault {
     SCALE {
         @Override
         String strike(ChaosCluster rig, SplittableRandom random) throws InterruptedException {
-            List<ChaosNode> five = new ArrayList<>();
-            for (int place = 1; place <= ChaosCluster.PLACES; place++) {
-                five.add(rig.node(place));
-            }
-            return rig.bringIn(five, Duration.ofSeconds(15)).orElse("five nodes");
+            return rig.bringIn(rig.all(), Duration.ofSeconds(15)).orElse("five nodes");
         }
     },
 
@@ -287,7 +331,7 @@ enum Fault {
 
     /** Whether writes must go on while this is the only fault. */
     boolean leavesAMajority() {
-        return this != KILL_MAJORITY && this != PAUSE && this != LOSS;
+        return this != KILL_MAJORITY && this != PAUSE && this != LOSS && this != FIREWALL;
     }
 
     /** Whether the bound for a gap is checked while it lasts. It then comes alone, so that a majority stays healthy. */

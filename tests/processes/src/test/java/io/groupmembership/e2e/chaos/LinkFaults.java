@@ -9,14 +9,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Faults of a {@link Network} that leave nodes reachable: distance, and connections that die without a reset. */
+/** Faults of a {@link Network} that leave nodes reachable: distance, and connections that open slowly or die without a reset. */
 final class LinkFaults {
+    private static final Duration SLOW_CONNECT_TIME = Duration.ofMillis(2_500);
+    private static final int DISTANCE_QUEUE = 0;
+    private static final int CONNECT_QUEUE = 1;
     private static final Pattern SENT = Pattern.compile("bytes_sent:(\\d+)");
 
     private final Network network;
     private final Path delay;
     private final List<Process> delays = new CopyOnWriteArrayList<>();
-    private boolean separated;
+    private final List<Process> sites = new CopyOnWriteArrayList<>();
 
     /** An established TCP connection to another place, as one of its ends sees it. */
     record Connection(int place, int port, int otherPlace, int otherPort, long sentBytes) {}
@@ -29,9 +32,18 @@ final class LinkFaults {
 
     /** Makes the round trips between this place and all others longer. Clients stay near. */
     void moveAway(int place, Duration roundTrip) throws IOException, InterruptedException {
-        startDelay(place, roundTrip);
+        delays.add(startDelay(place, DISTANCE_QUEUE, roundTrip));
         network.filter(
                 place, "-A", "INPUT", "!", "-i", "lo", "!", "-s", network.here(), "-j", "NFQUEUE", "--queue-bypass");
+    }
+
+    /** Each new connection between two places takes 2.5 s. Those of clients are as fast as ever. */
+    void slowNewConnections() throws IOException, InterruptedException {
+        for (int place = 1; place <= ChaosCluster.PLACES; place++) {
+            delays.add(startDelay(place, CONNECT_QUEUE, SLOW_CONNECT_TIME));
+            String match = "-A INPUT ! -i lo ! -s " + network.here() + " -p tcp --syn";
+            network.filter(place, (match + " -j NFQUEUE --queue-num " + CONNECT_QUEUE).split(" "));
+        }
     }
 
     /**
@@ -39,14 +51,9 @@ final class LinkFaults {
      * site, and the name servers are near to all. This takes the packet queue that {@link #moveAway} needs.
      */
     void separateSites(Duration roundTrip) throws IOException, InterruptedException {
-        separated = true;
         for (int place = 1; place <= ChaosCluster.PLACES; place++) {
-            startDelay(place, roundTrip.dividedBy(2));
-            for (int other = 1; other <= ChaosCluster.PLACES; other++) {
-                if (other != place) {
-                    delayPackets(place, "INPUT -s " + network.address(other));
-                }
-            }
+            sites.add(startDelay(place, DISTANCE_QUEUE, roundTrip.dividedBy(2)));
+            delayPackets(place, "INPUT ! -i lo -s " + network.allAddresses());
             if (place != 1) {
                 delayPackets(place, "INPUT -s " + network.here());
                 delayPackets(place, "OUTPUT -d " + network.here());
@@ -58,7 +65,6 @@ final class LinkFaults {
         for (int place = 1; place <= ChaosCluster.PLACES; place++) {
             network.filter(place, "-t", "mangle", "-F");
         }
-        separated = false;
         end();
     }
 
@@ -66,15 +72,15 @@ final class LinkFaults {
         network.filter(place, ("-t mangle -A " + match + " -j NFQUEUE").split(" "));
     }
 
-    private void startDelay(int place, Duration time) throws IOException {
-        Process holding = new ProcessBuilder(
-                        network.at(place, List.of(delay.toString(), String.valueOf(time.toMillis()))))
+    private Process startDelay(int place, int queue, Duration time) throws IOException {
+        List<String> command = List.of(delay.toString(), String.valueOf(queue), String.valueOf(time.toMillis()));
+        Process holding = new ProcessBuilder(network.at(place, command))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        delays.add(holding);
         if (holding.inputReader().readLine() == null) {
             throw new IOException("packets can't be delayed");
         }
+        return holding;
     }
 
     List<Connection> connections(int place) throws IOException {
@@ -136,18 +142,21 @@ final class LinkFaults {
                 "DROP");
     }
 
-    /** Ends the delays of {@link #moveAway}. */
+    /** Ends the delays of {@link #moveAway} and {@link #slowNewConnections}. */
     void heal() {
-        if (!separated) {
-            end();
-        }
+        end(delays);
     }
 
     /** Ends the programs that hold packets. {@link Network#heal} removes the rules. */
     void end() {
-        for (Process holding : delays) {
+        end(delays);
+        end(sites);
+    }
+
+    private static void end(List<Process> programs) {
+        for (Process holding : programs) {
             holding.destroyForcibly().onExit().join();
         }
-        delays.clear();
+        programs.clear();
     }
 }

@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Two name servers on a {@link Network}. They know the name of each place, and never forward a query. */
 final class NameServers implements StartedResources.Part {
@@ -44,7 +44,7 @@ final class NameServers implements StartedResources.Part {
     }
 
     private final Path directory;
-    private final Map<String, InetAddress> addresses = new HashMap<>();
+    private final Map<String, InetAddress> addresses = new ConcurrentHashMap<>();
     private final List<DatagramSocket> sockets = new ArrayList<>();
     private volatile State state = State.WORKING;
 
@@ -54,9 +54,7 @@ final class NameServers implements StartedResources.Part {
 
     static NameServers start(Network network, Path directory) throws IOException {
         NameServers servers = StartedResources.add(new NameServers(directory));
-        for (int place = 1; place <= ChaosCluster.PLACES; place++) {
-            servers.addresses.put(name(place) + ".", InetAddress.ofLiteral(network.address(place)));
-        }
+        servers.update(network);
         List<String> settings = new ArrayList<>(List.of("search ."));
         for (String address : network.nameServers()) {
             boolean first = servers.sockets.isEmpty();
@@ -68,6 +66,13 @@ final class NameServers implements StartedResources.Part {
         Files.write(directory.resolve("resolv.conf"), settings);
         Files.writeString(directory.resolve("nsswitch.conf"), "hosts: files dns\n");
         return servers;
+    }
+
+    /** Until this is called, the servers answer with the addresses that the places had before. */
+    void update(Network network) {
+        for (int place = 1; place <= ChaosCluster.PLACES; place++) {
+            addresses.put(name(place) + ".", InetAddress.ofLiteral(network.address(place)));
+        }
     }
 
     static String name(int place) {

@@ -20,7 +20,8 @@ import javax.net.ssl.SSLParameters;
 
 /**
  * Gives the nodes of a rig host names and TLS. The certificates have no IP addresses, so a process that connects to a
- * remembered address must still know the name.
+ * remembered address must still know the name. As on Kubernetes, they share a wildcard name, so TLS does not tell one
+ * node from another.
  *
  * @param client an administrator's client for the test itself, which connects by address and checks the rig's domain
  */
@@ -34,8 +35,8 @@ record NamedHosts(NameServers dns, Path directory, HttpClient client) {
         CertificateAuthority ca = CertificateAuthority.create("rig", LIFETIME, yesterday);
         for (int place = 1; place <= ChaosCluster.PLACES; place++) {
             String name = NameServers.name(place);
-            CertificateRequest request =
-                    CertificateRequest.node("node-" + place, List.of(name, NameServers.DOMAIN), List.of(), LIFETIME);
+            List<String> names = List.of("*." + NameServers.DOMAIN, NameServers.DOMAIN);
+            CertificateRequest request = CertificateRequest.node("node-" + place, names, List.of(), LIFETIME);
             write(directory.resolve(name), ca, ca.issue(request, yesterday));
         }
         KeyedCertificate admin = ca.issue(

@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,6 +24,10 @@ final class Network implements StartedResources.Part {
     private final String subnet;
     private final int places;
     private final List<String> namespaces = new ArrayList<>();
+    private final Set<Integer> limited = ConcurrentHashMap.newKeySet();
+
+    /** The addresses of the places that no longer have their first one. */
+    private final Map<Integer, String> reassigned = new ConcurrentHashMap<>();
 
     private Network(String prefix, String subnet, int places) {
         this.prefix = prefix;
@@ -75,7 +82,12 @@ final class Network implements StartedResources.Part {
     }
 
     String address(int place) {
-        return subnet + place;
+        return reassigned.getOrDefault(place, subnet + place);
+    }
+
+    /** The addresses of all places, separated by commas. */
+    String allAddresses() {
+        return addresses(IntStream.rangeClosed(1, places).boxed().toList());
     }
 
     /** The address of this machine. */
@@ -144,6 +156,34 @@ final class Network implements StartedResources.Part {
         dropAtBorder(List.of(place), "-m length --length 1401: -j DROP");
     }
 
+    /** No new TCP connection reaches this place, and it opens none to other places. Open ones go on working. */
+    void blockNewConnections(int place) throws IOException, InterruptedException {
+        dropAtBorder(List.of(place), "-p tcp --syn -j DROP");
+        filter(place, "-I", "INPUT", "-s", here(), "-p", "tcp", "--syn", "-j", "DROP");
+    }
+
+    /** Limits all that this place sends, to nodes and clients together. The link queues packets for up to 100 ms. */
+    void limitBandwidth(int place, int megabits) throws IOException, InterruptedException {
+        String qdisc = "tbf rate " + megabits + "mbit burst 16kb latency 100ms";
+        run(at(place, List.of(("tc qdisc replace dev " + prefix + place + " root " + qdisc).split(" "))));
+        limited.add(place);
+    }
+
+    /** Each of these places gets the address of the next, and the last that of the first. */
+    void rotateAddresses(List<Integer> some) throws IOException, InterruptedException {
+        List<String> former = some.stream().map(this::address).toList();
+        for (int i = 0; i < some.size(); i++) {
+            int place = some.get(i);
+            reassigned.put(place, former.get((i + 1) % some.size()));
+            ip("-n", namespace(place), "address", "delete", former.get(i) + "/24", "dev", prefix + place);
+            ip("-n", namespace(place), "address", "add", address(place) + "/24", "dev", prefix + place);
+        }
+        ip("neighbour", "flush", "dev", prefix + "h");
+        for (int place = 1; place <= places; place++) {
+            ip("-n", namespace(place), "neighbour", "flush", "dev", prefix + place);
+        }
+    }
+
     /** The receiver drops a packet, so that the sender gets no error. */
     private void dropAtBorder(List<Integer> site, String rule) throws IOException, InterruptedException {
         List<Integer> others = IntStream.rangeClosed(1, places)
@@ -166,6 +206,9 @@ final class Network implements StartedResources.Part {
     void heal() throws IOException, InterruptedException {
         for (int place = 1; place <= places; place++) {
             filter(place, "-F");
+            if (limited.remove(place)) {
+                run(at(place, List.of("tc", "qdisc", "delete", "dev", prefix + place, "root")));
+            }
         }
     }
 
