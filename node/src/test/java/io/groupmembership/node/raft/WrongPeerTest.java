@@ -1,9 +1,5 @@
 package io.groupmembership.node.raft;
 
-import org.apache.ratis.protocol.RaftPeerId;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +15,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -32,11 +29,14 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,10 @@ class WrongPeerTest {
         cluster.start("node-1");
         cluster.start("node-2");
         leader = cluster.node(cluster.leader());
-        asked = Objects.requireNonNull(leader.division().orElseThrow().getRaftConf().getPeer(RaftPeerId.valueOf(cluster.member("node-3").peerId())));
+        asked = Objects.requireNonNull(leader.division()
+                .orElseThrow()
+                .getRaftConf()
+                .getPeer(RaftPeerId.valueOf(cluster.member("node-3").peerId())));
     }
 
     @AfterEach
@@ -75,7 +78,11 @@ class WrongPeerTest {
     /** For each exchange, whether the leader gets an answer that counts for node-3. */
     private Map<String, Callable<Boolean>> exchanges() {
         Map<String, Callable<Boolean>> exchanges = new LinkedHashMap<>();
-        exchanges.put("entries", () -> Objects.requireNonNull(leader.knownFollowers().get("node-3")).missingEntries() == 0);
+        exchanges.put(
+                "entries",
+                () -> Objects.requireNonNull(leader.knownFollowers().get("node-3"))
+                                .missingEntries()
+                        == 0);
         exchanges.put("snapshots", this::answersASnapshot);
         exchanges.put(
                 "votes",
@@ -100,7 +107,8 @@ class WrongPeerTest {
                         .isPresent());
         exchanges.put(
                 "format levels",
-                () -> Objects.requireNonNull(leader.queryFormatSupport(ANSWER_TIMEOUT).get("node-3"))
+                () -> Objects.requireNonNull(
+                                leader.queryFormatSupport(ANSWER_TIMEOUT).get("node-3"))
                         .join()
                         .isPresent());
         exchanges.put("peer messages", () -> {
@@ -115,34 +123,33 @@ class WrongPeerTest {
     @ValueSource(booleans = {true, false})
     void anAnswerCountsOnlyForThePeerThatGaveIt(boolean leadsToTheAskingNode) throws Exception {
         ClusterFile.Node right = cluster.member("node-3");
-            ClusterFile.Node wrong = cluster.member(leadsToTheAskingNode ? cluster.leader() : cluster.follower());
-            try (SilencingRelay peerPort = relay(right.peerPort(), wrong.peerPort());
-                    SilencingRelay clientPort = relay(right.clientPort(), wrong.clientPort())) {
-                cluster.start("node-3");
-                cluster.nodeIds()
-                        .forEach(id -> cluster.node(id).mailbox().setReceiver(_ -> isMessageReceived.set(true)));
-                cluster.register();
+        ClusterFile.Node wrong = cluster.member(leadsToTheAskingNode ? cluster.leader() : cluster.follower());
+        try (SilencingRelay peerPort = relay(right.peerPort(), wrong.peerPort());
+                SilencingRelay clientPort = relay(right.clientPort(), wrong.clientPort())) {
+            cluster.start("node-3");
+            cluster.nodeIds().forEach(id -> cluster.node(id).mailbox().setReceiver(_ -> isMessageReceived.set(true)));
+            cluster.register();
 
-                exchanges()
-                        .forEach((name, exchange) -> await().atMost(TestCluster.TIMEOUT)
-                                .during(Duration.ofMillis(700))
-                                .until(() -> {
-                                    assertThat(counts(exchange))
-                                            .as("the wrong node counts in %s", name)
-                                            .isFalse();
-                                    return true;
-                                }));
-                assertThat(peerPort.connections()).isPositive();
-                assertThat(clientPort.connections()).isPositive();
+            exchanges()
+                    .forEach((name, exchange) -> await().atMost(TestCluster.TIMEOUT)
+                            .during(Duration.ofMillis(700))
+                            .until(() -> {
+                                assertThat(counts(exchange))
+                                        .as("the wrong node counts in %s", name)
+                                        .isFalse();
+                                return true;
+                            }));
+            assertThat(peerPort.connections()).isPositive();
+            assertThat(clientPort.connections()).isPositive();
 
-                peerPort.redirect(right.peerPort());
-                clientPort.redirect(right.clientPort());
+            peerPort.redirect(right.peerPort());
+            clientPort.redirect(right.clientPort());
 
-                exchanges()
-                        .forEach((name, exchange) -> await("the right node counts in " + name)
-                                .atMost(TestCluster.TIMEOUT)
-                                .until(() -> counts(exchange)));
-                assertThat(cluster.exits()).isEmpty();
+            exchanges()
+                    .forEach((name, exchange) -> await("the right node counts in " + name)
+                            .atMost(TestCluster.TIMEOUT)
+                            .until(() -> counts(exchange)));
+            assertThat(cluster.exits()).isEmpty();
         }
     }
 
