@@ -34,7 +34,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "wait-for-sidecar",
                     "`\"false\"`",
-                    "The application starts without waiting for the sidecar, and [its first request waits](../pods.md#how-the-application-waits-for-the-sidecar) instead."),
+                    "The application starts without waiting for the sidecar, and [its first request waits](../pods.md#how-the-application-waits-for-the-sidecar) instead. Not with `run`."),
             new AnnotationDescription(
                     "lead",
                     "`ready`",

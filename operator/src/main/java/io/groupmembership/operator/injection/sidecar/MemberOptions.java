@@ -81,7 +81,6 @@ public record MemberOptions(
         MemberPod.requireOneOf(annotations, MemberPod.LEAD_ANNOTATION, List.of(PodRun.LEAD_READY));
         MemberPod.requireOneOf(annotations, MemberPod.DRAIN_ANNOTATION, List.of("true", "false"));
         MemberPod.requireOneOf(annotations, MemberPod.PASS_THROUGH_ANNOTATION, List.of("true", "false"));
-        MemberPod.requireOneOf(annotations, MemberPod.WAIT_ANNOTATION, List.of("true", "false"));
         MemberPod.requireOneOf(annotations, MemberPod.RUN_ANNOTATION, List.of(WhileLeaderOptions.VALUE));
         return new MemberOptions(
                 cluster(pod),
@@ -90,9 +89,21 @@ public record MemberOptions(
                 port(pod, annotations.get(MemberPod.PORT_ANNOTATION), SidecarPorts.of(pod)),
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
-                !"false".equals(annotations.get(MemberPod.WAIT_ANNOTATION)),
+                waitsForSidecar(annotations),
                 StopAnnotations.libraryGrace(pod, hasCurrentSidecar),
                 WhileLeaderOptions.read(pod, hasCurrentSidecar));
+    }
+
+    private static boolean waitsForSidecar(Map<String, String> annotations) throws AdmissionDeniedException {
+        MemberPod.requireOneOf(annotations, MemberPod.WAIT_ANNOTATION, List.of("true", "false"));
+        boolean waits = !"false".equals(annotations.get(MemberPod.WAIT_ANNOTATION));
+        if (!waits && annotations.containsKey(MemberPod.RUN_ANNOTATION)) {
+            throw new AdmissionDeniedException(
+                    Reason.INVALID_ANNOTATION,
+                    "annotation " + MemberPod.WAIT_ANNOTATION + " must not be false with " + MemberPod.RUN_ANNOTATION
+                            + ": the command and its probes need the sidecar");
+        }
+        return waits;
     }
 
     /** The priority is an entry of the metadata, which sidecars of all releases pass on. */

@@ -1,0 +1,15 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: app-1
+  labels:
+    groupmembership.io/group: payments
+  annotations:
+    groupmembership.io/wait-for-sidecar: "false"
+    groupmembership.io/run: while-leader
+spec:
+  containers:
+    - name: app
+      image: shop/app:1
+      ports:
+        - containerPort: 8080
