@@ -61,6 +61,7 @@ public final class FakeNode implements AutoCloseable {
     public final List<Seen> seen = new CopyOnWriteArrayList<>();
     private volatile Duration amendTime = Duration.ZERO;
     private volatile Answer view = Answer.of(200, "{}");
+    private volatile Runnable beforeView = () -> {};
     private volatile boolean closed;
 
     public FakeNode() throws IOException {
@@ -121,6 +122,11 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode onWatch(Answer answer) {
         watches.add(answer);
         return this;
+    }
+
+    /** Runs an action while a request for the view is waiting for its answer. */
+    public void beforeView(Runnable action) {
+        beforeView = action;
     }
 
     public FakeNode view(String body) {
@@ -241,6 +247,7 @@ public final class FakeNode implements AutoCloseable {
                 }
                 default -> {
                     if (!request.path().contains("watch=true")) {
+                        beforeView.run();
                         answer(exchange, view);
                         return;
                     }

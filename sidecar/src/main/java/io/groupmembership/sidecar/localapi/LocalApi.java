@@ -92,8 +92,10 @@ public final class LocalApi implements Closeable {
         } else {
             switch (request.path()) {
                 case "/v1/self" -> self.get(new LocalApiQuery(request.query()), response);
-                case "/v1/view" ->
-                    forward(NodeRequest.get(paths.view()), response, call -> forwardView(response, call));
+                case "/v1/view" -> {
+                    boolean hasJoined = state.snapshot().incarnation() != 0;
+                    forward(NodeRequest.get(paths.view()), response, call -> forwardView(response, call, hasJoined));
+                }
                 default -> forwardWatch(request, response);
             }
         }
@@ -153,9 +155,11 @@ public final class LocalApi implements Closeable {
     /**
      * Forwards the node's view, or an empty one if the group does not exist yet. The first member's join creates the
      * group, and that join may be waiting for this response.
+     *
+     * @param hadJoined whether the member had joined before the node was asked
      */
-    private void forwardView(ResponseWriter response, HttpCall call) throws IOException {
-        if (call.status() != 404 || state.snapshot().incarnation() != 0) {
+    private void forwardView(ResponseWriter response, HttpCall call, boolean hadJoined) throws IOException {
+        if (call.status() != 404 || hadJoined) {
             response.forward(call, "application/json");
             return;
         }

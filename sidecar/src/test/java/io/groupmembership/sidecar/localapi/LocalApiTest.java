@@ -332,7 +332,10 @@ class LocalApiTest {
         assertThat(get("/v1/view", 200))
                 .isEqualTo("{\"namespace\":\"default\",\"group\":\"payments\",\"view\":0,\"members\":[]}");
 
-        AgentStateDriver.member(state, 17, 3, "a");
+        node.beforeView(() -> AgentStateDriver.member(state, 17, 3, "a"));
+        assertThat(get("/v1/view", 200)).as("the join overtakes the answer").contains("\"members\":[]");
+
+        node.beforeView(() -> {});
         get("/v1/view", 404);
     }
 
