@@ -39,6 +39,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -163,7 +164,8 @@ class JoiningNodePatchTest {
         RaftPeer earlier =
                 RaftPeer.newBuilder().setId("node-2." + UUID.randomUUID()).build();
 
-        assertThatThrownBy(() -> vote(earlier, true)).hasMessageContaining("STARTING");
+        assertThatThrownBy(() -> vote(earlier, true)).hasMessageContaining("not " + earlier.getId());
+        assertThat(division.getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.STARTING);
     }
 
     @ParameterizedTest
