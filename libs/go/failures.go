@@ -36,6 +36,9 @@ func (f *failures) record(failed bool, lasted time.Duration) (pause time.Duratio
 	if !failed || time.Since(f.last) > failureMemory {
 		f.count, f.failing = 0, 0
 	}
+	if lasted >= healthyTime {
+		lasted = 0
+	}
 	if failed {
 		f.failing += f.pause() + lasted
 		f.count, f.last = f.count+1, time.Now()

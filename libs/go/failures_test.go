@@ -23,3 +23,10 @@ func TestWorkThatKeepsFailingMovesAtLeastEveryNineMinutes(t *testing.T) {
 		}
 	}
 }
+
+func TestOneFailureAfterAnHourDoesNotMoveTheWork(t *testing.T) {
+	var streak failures
+	if _, giveUp := streak.record(true, time.Hour); giveUp {
+		t.Error("the work moves")
+	}
+}

@@ -93,5 +93,8 @@ class FailingWork(unittest.TestCase):
             failures = Failures()
             self.assertEqual([count for count in range(1, moves[-1] + 1) if failures.add(lasted)], moves)
 
+    def test_one_failure_after_an_hour_does_not_move_it(self) -> None:
+        self.assertFalse(Failures().add(3600))
+
 
 unittest.main()

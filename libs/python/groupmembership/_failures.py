@@ -29,7 +29,7 @@ class Failures:
         now = time.monotonic()
         if now - self._last >= _MEMORY_SECONDS:
             self.reset()
-        self._failing_seconds += self.pause() + lasted
+        self._failing_seconds += self.pause() + (lasted if lasted < _HEALTHY_SECONDS else 0)
         self._count += 1
         self._last = now
         moves = self._count in _MOVES_AT or self._failing_seconds >= _MOVES_AFTER_SECONDS

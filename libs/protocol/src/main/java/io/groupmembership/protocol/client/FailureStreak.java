@@ -32,7 +32,8 @@ record FailureStreak(int count, long lastNanos, long failingNanos, boolean shoul
 
     FailureStreak plusOne(long lastedNanos, long nowNanos) {
         FailureStreak before = nowNanos - lastNanos < RESET_AFTER.toNanos() ? this : NONE;
-        long failing = before.failingNanos + before.backoff().toNanos() + lastedNanos;
+        long failedNanos = lastedNanos < HEALTHY_AFTER.toNanos() ? lastedNanos : 0;
+        long failing = before.failingNanos + before.backoff().toNanos() + failedNanos;
         boolean moves = MOVES_AT.contains(before.count + 1) || failing >= MOVES_AFTER.toNanos();
         return new FailureStreak(before.count + 1, nowNanos, moves ? 0 : failing, moves);
     }

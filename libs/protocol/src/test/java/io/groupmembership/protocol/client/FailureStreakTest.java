@@ -34,6 +34,13 @@ class FailureStreakTest {
     }
 
     @Test
+    void workThatFailsOnceAfterAnHourDoesNotMove() {
+        long hour = Duration.ofHours(1).toNanos();
+
+        assertThat(FailureStreak.NONE.plusOne(hour, hour).shouldMove()).isFalse();
+    }
+
+    @Test
     void aStreakOutlastsTheTurnsOfOtherMembersButNotALongAttempt() {
         FailureStreak streak = new FailureStreak(3, 0, 0, true);
 
