@@ -60,8 +60,14 @@ public final class LargeEntryQueue {
     /** @param append passes the request to Ratis */
     CompletableFuture<RaftClientReply> submit(
             RaftClientRequest request, Supplier<CompletableFuture<RaftClientReply>> append) {
-        if (!request.is(TypeCase.WRITE) || size(request) <= SendWindow.MIN_BYTES) {
+        if (!request.is(TypeCase.WRITE)) {
             return append.get();
+        }
+        if (size(request) <= SendWindow.MIN_BYTES) {
+            long startNanos = clock.getAsLong();
+            CompletableFuture<RaftClientReply> reply = append.get();
+            var _ = reply.thenAccept(answer -> onSmallBatchEnded(answer, startNanos));
+            return reply;
         }
         Waiting batch = new Waiting(request, append, clock.getAsLong(), new CompletableFuture<>());
         synchronized (this) {
@@ -115,7 +121,13 @@ public final class LargeEntryQueue {
         long now = clock.getAsLong();
         long tookNanos = now - startNanos;
         window.onBatchEnded(totalBytes, tookNanos, now);
-        return tookNanos > SendWindow.TARGET_NANOS ? Math.min(tookNanos / 3, MAX_PAUSE_NANOS) : 0;
+        return window.transferNanos(tookNanos) > SendWindow.TARGET_NANOS ? Math.min(tookNanos / 3, MAX_PAUSE_NANOS) : 0;
+    }
+
+    private synchronized void onSmallBatchEnded(RaftClientReply reply, long startNanos) {
+        if (reply.isSuccess()) {
+            window.onSmallBatchEnded(clock.getAsLong() - startNanos);
+        }
     }
 
     private void release(int bytes) {

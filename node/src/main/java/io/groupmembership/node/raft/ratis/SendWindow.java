@@ -1,6 +1,7 @@
 package io.groupmembership.node.raft.ratis;
 
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * Estimates how many bytes the nodes can commit in half a second, from the last commits. Whatever follows in the log
@@ -8,6 +9,8 @@ import java.time.Duration;
  *
  * <p>Like TCP's congestion window, it starts small, grows in steps, and starts again if it has not been used. A short
  * burst proves little, because a link may pass it faster than its rate.
+ *
+ * <p>The time that even small batches need does not count, because a slow disk gets no faster if the batches shrink.
  */
 public final class SendWindow {
     /** So much may always be sent. */
@@ -18,6 +21,10 @@ public final class SendWindow {
     private static final long VALID_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int MAX_GROWTH = 4;
 
+    /** Some small batches wait behind large ones, so only the fastest of the last few counts. */
+    private final long[] smallBatchNanos = new long[8];
+
+    private int nextSmallBatch;
     private long bytes = MIN_BYTES;
     private long measuredNanos;
 
@@ -26,10 +33,25 @@ public final class SendWindow {
     }
 
     public void onBatchEnded(long sentBytes, long tookNanos, long nowNanos) {
-        long estimate = sentBytes * TARGET_NANOS / Math.max(tookNanos, TARGET_NANOS / MAX_GROWTH);
-        if (tookNanos > TARGET_NANOS || estimate >= bytes(nowNanos)) {
+        if (sentBytes <= MIN_BYTES) {
+            onSmallBatchEnded(tookNanos);
+        }
+        long transferNanos = transferNanos(tookNanos);
+        long estimate = sentBytes * TARGET_NANOS / Math.max(transferNanos, TARGET_NANOS / MAX_GROWTH);
+        if (transferNanos > TARGET_NANOS || estimate >= bytes(nowNanos)) {
             bytes = Math.max(estimate, MIN_BYTES);
             measuredNanos = nowNanos;
         }
+    }
+
+    /** Records only how long the batch took, and leaves the window as it is. */
+    void onSmallBatchEnded(long tookNanos) {
+        smallBatchNanos[nextSmallBatch] = tookNanos;
+        nextSmallBatch = (nextSmallBatch + 1) % smallBatchNanos.length;
+    }
+
+    /** Returns the part of a batch's time that is due to its size. */
+    long transferNanos(long tookNanos) {
+        return tookNanos - Arrays.stream(smallBatchNanos).min().orElseThrow();
     }
 }

@@ -38,4 +38,24 @@ class SendWindowTest {
         assertThat(window.bytes(1_500 * MILLI)).isEqualTo(2_000_000);
         assertThat(window.bytes(2_500 * MILLI)).isEqualTo(SendWindow.MIN_BYTES);
     }
+
+    @Test
+    void itGrowsOnADiskThatIsSlowForBatchesOfAnySize() {
+        for (int batch = 0; batch < 10; batch++) {
+            window.onBatchEnded(window.bytes(0), 700 * MILLI, 0);
+        }
+
+        assertThat(window.bytes(0)).isGreaterThanOrEqualTo(1 << 20);
+    }
+
+    @Test
+    void smallBatchesThatWaitBehindLargeOnesDoNotHideASlowLink() {
+        for (int batch = 0; batch < 20; batch++) {
+            window.onBatchEnded(100, batch % 4 == 0 ? 0 : 1_000 * MILLI, 0);
+        }
+
+        window.onBatchEnded(500_000, 1_000 * MILLI, 0);
+
+        assertThat(window.bytes(0)).isEqualTo(250_000);
+    }
 }
