@@ -66,8 +66,9 @@ class Actor {
         return !packets.isEmpty();
     }
 
+    /** An action may end the process and start it again, which discards the rest. */
     private void run(Deque<Runnable> what) {
-        for (int left = what.size(); left > 0 && isRunning(); left--) {
+        for (int left = what.size(); left > 0 && isRunning() && !what.isEmpty(); left--) {
             what.removeFirst().run();
         }
     }

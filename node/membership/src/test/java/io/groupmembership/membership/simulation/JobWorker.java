@@ -30,7 +30,8 @@ final class JobWorker extends Application {
             return;
         }
         super.receive(answer);
-        if (answer.self().leads()) {
+        // a promise that has expired on its way starts no step
+        if (answer.self().leads() && leadsWith() != 0) {
             graceEndsNanos =
                     answer.self().atNanos() + agent.options.stop().grace().toNanos();
             longStepToken = isConnected() ? token : 0;

@@ -81,6 +81,22 @@ class RegressionTest {
                         new Fault(Kind.STRAND_NODE, 47958L, -6930221111428212887L))));
     }
 
+    @Test
+    void aStoppingOwnerThatCannotReleaseItsShardsLosesThem() {
+        assertHolds(Plan.ofLiveness(770_000_234));
+        assertHolds(Plan.ofLiveness(770_005_472));
+    }
+
+    @Test
+    void aSuccessorThatHasBackedOffLearnsOfItsAdmissionInTime() {
+        assertHolds(Plan.ofChoices(770_002_497));
+    }
+
+    @Test
+    void aMemberWithoutALeaseIsNotRemovedAsAStalledLeader() {
+        assertHolds(Plan.ofOutlast(770_004_267));
+    }
+
     private static void assertHolds(Plan plan) {
         assertThat(Simulation.run(plan, Parts.PRODUCTION).violation()).isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules;
 
+import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.RunningWork;
 import io.groupmembership.protocol.lease.Candidacy;
@@ -46,7 +47,8 @@ public final class AvailabilityReporter extends AgentContextSupport {
 
     public Availability current() {
         if (commands.isStopping()) {
-            return Availability.STOPPING;
+            // otherwise the shards that have stopped would stay idle until the slowest one has
+            return hasFailedToRelease() ? Availability.DISCONNECTED : Availability.STOPPING;
         }
         if (isConnected()) {
             // a stream that has just ended may be the first sign of a fault, so a grant waits for the next one
@@ -86,7 +88,9 @@ public final class AvailabilityReporter extends AgentContextSupport {
     }
 
     private RunningWork.Lead lead() {
-        boolean wantsLead = settings.whileLeader().isPresent() || readers.wantLead();
+        // a member without a lease never leads
+        boolean wantsLead = settings.heartbeat() == HeartbeatMode.UDP
+                && (settings.whileLeader().isPresent() || readers.wantLead());
         if ((wantsLead && member.candidacy().leads())
                 || (settings.whileLeader().isPresent() && commands.hasRuns())
                 || readers.leaveMode(false) != Candidacy.Goodbye.LEAVE) {
@@ -102,7 +106,11 @@ public final class AvailabilityReporter extends AgentContextSupport {
     private boolean isConnected() {
         return lifecycle.watch().filter(WatchStage::isConnected).isPresent()
                 && !lifecycle.leadRequests().hasFailed(step -> step instanceof Candidacy.Step.GiveUp)
-                && !shards.reports().hasFailed(report -> !report.released().isEmpty());
+                && !hasFailedToRelease();
+    }
+
+    private boolean hasFailedToRelease() {
+        return shards.reports().hasFailed(report -> !report.released().isEmpty());
     }
 
     private boolean runsOtherWork() {

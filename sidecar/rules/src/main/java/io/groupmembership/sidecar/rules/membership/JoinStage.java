@@ -32,6 +32,9 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
     /** The delay between attempts while a container already runs, but the kubelet has not reported that yet. */
     private static final Duration CONTAINER_START_DELAY = Duration.ofMillis(200);
 
+    /** The nodes admit a waiting successor without another request, and remove it if it learns of that too late. */
+    private static final Duration MAX_SUCCESSOR_JITTER = Duration.ofSeconds(1);
+
     private static final long MAX_JITTER_MILLIS = 250;
     private static final Duration TIMEOUT_WITHOUT_AGENT = Duration.ofSeconds(30);
     private static final String OWN_ID_HINT = "If both should be members, start each with its own --id";
@@ -243,7 +246,8 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
             case JoinDecision.Await later -> {
                 leaseRelease.onJoinWaiting();
                 log.warnThrottled("waiting until the lease of another process with this name has run out");
-                retry(later.time().plus(backoff.next()), "another instance is the member");
+                long jitterNanos = Math.min(backoff.next().toNanos(), MAX_SUCCESSOR_JITTER.toNanos());
+                retry(later.time().plusNanos(jitterNanos), "another instance is the member");
             }
             case JoinDecision.AwaitApplication later -> {
                 leaseRelease.onJoinWaiting();
