@@ -62,7 +62,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
     private final ArrayDeque<PendingRead> readers = new ArrayDeque<>();
-    private final SendWindow window = new SendWindow();
+    private final SendWindow window = new SendWindow(3);
     private long queuedBytes;
     private @Nullable InFlightBatch inFlight;
     private BatchLinger linger = BatchLinger.NONE;

@@ -35,7 +35,7 @@ public final class LargeEntryQueue {
 
     private final LongSupplier clock;
     private final LongFunction<Executor> afterNanos;
-    private final SendWindow window = new SendWindow();
+    private final SendWindow window = new SendWindow(8);
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private long appendedBytes;
 

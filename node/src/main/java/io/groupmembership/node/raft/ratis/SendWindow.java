@@ -21,12 +21,15 @@ public final class SendWindow {
     private static final long VALID_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int MAX_GROWTH = 4;
 
-    /** Some small batches wait behind large ones, so only the fastest of the last few counts. */
-    private final long[] smallBatchNanos = new long[8];
-
+    private final long[] smallBatchNanos;
     private int nextSmallBatch;
     private long bytes = MIN_BYTES;
     private long measuredNanos;
+
+    /** @param smallBatches how many small batches to remember; more than can wait behind one large entry */
+    public SendWindow(int smallBatches) {
+        smallBatchNanos = new long[smallBatches];
+    }
 
     public long bytes(long nowNanos) {
         return nowNanos - measuredNanos > VALID_NANOS ? MIN_BYTES : bytes;
@@ -50,7 +53,7 @@ public final class SendWindow {
         nextSmallBatch = (nextSmallBatch + 1) % smallBatchNanos.length;
     }
 
-    /** Returns the part of a batch's time that is due to its size. */
+    /** Returns the part of a batch's time that is due to its size, compared with the fastest small one. */
     long transferNanos(long tookNanos) {
         return tookNanos - Arrays.stream(smallBatchNanos).min().orElseThrow();
     }

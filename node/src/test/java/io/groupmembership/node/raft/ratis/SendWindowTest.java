@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class SendWindowTest {
     private static final long MILLI = 1_000_000;
 
-    private final SendWindow window = new SendWindow();
+    private final SendWindow window = new SendWindow(4);
 
     @Test
     void aFastBatchAllowsFourTimesItsSize() {
