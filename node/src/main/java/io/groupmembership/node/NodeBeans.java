@@ -1,6 +1,8 @@
 package io.groupmembership.node;
 
 import io.groupmembership.membership.detection.ClusterTiming;
+import io.groupmembership.node.access.AccessAuthority;
+import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -15,6 +17,7 @@ import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.lease.Drift;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 
 /** Provides CDI beans for the parts of a node that are plain Java objects. */
@@ -49,8 +52,10 @@ public class NodeBeans {
 
     @Produces
     @Singleton
-    RaftNode raft(NodeIdentity identity, NodeSettings settings, NodeTls tls) {
-        return new RaftNode(identity, settings, tls.reloading(), ProcessExit.HALT);
+    RaftNode raft(NodeIdentity identity, NodeSettings settings, NodeTls tls, Provider<AccessControl> access) {
+        RaftNode raft = new RaftNode(identity, settings, tls.reloading(), ProcessExit.HALT);
+        raft.setAccessWarning(() -> access.get().authority().flatMap(AccessAuthority::warning));
+        return raft;
     }
 
     @Produces

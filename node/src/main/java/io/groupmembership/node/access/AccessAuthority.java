@@ -2,6 +2,7 @@ package io.groupmembership.node.access;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.PodSource.PodIdentity;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,9 +26,19 @@ public interface AccessAuthority {
     /** Whether a pod with this uid has the label of this group. */
     CompletableFuture<AccessDecision> decideOnLabel(PodIdentity pod, String group);
 
-    /** Whether the authority can't be reached. This is false if it is only busy, or refuses this node. */
+    /** Whether a pod whose token is refused may use its member's heartbeat key instead. */
+    default CompletableFuture<AccessDecision> decideOnHeartbeatKey(PodIdentity pod) {
+        return CompletableFuture.completedFuture(new AccessDecision.Deny("this authority knows no pods"));
+    }
+
+    /** Whether the authority can't be reached, or refuses this node's own token. This is false if it is only busy. */
     default boolean isUnreachable() {
         return false;
+    }
+
+    /** Says so if the authority refuses this node's own token. */
+    default Optional<String> warning() {
+        return Optional.empty();
     }
 
     /** Whether so many checks are in flight that joins must wait, to leave capacity for the requests of members. */

@@ -4,7 +4,7 @@ import io.groupmembership.protocol.api.AmendRequest;
 import java.util.List;
 
 /**
- * Defines what a member may do with its heartbeat key alone, while the authority is unreachable: read its own group,
+ * Defines what a member may do with its heartbeat key alone, while it has no usable token: read its own group,
  * and give up its own lead and shards. That is all that a handover needs, and it takes nothing from other members.
  */
 public final class HeartbeatKeyRights {

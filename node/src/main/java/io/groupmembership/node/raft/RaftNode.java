@@ -61,6 +61,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
@@ -121,6 +122,7 @@ public final class RaftNode implements Replica {
     private final PeerMailbox mailbox = new PeerMailbox();
     private final InboundReachability reachability;
     private final SecurityWarnings warnings;
+    private volatile Supplier<Optional<String>> accessWarning = Optional::empty;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-retries").daemon().factory());
 
@@ -604,6 +606,11 @@ public final class RaftNode implements Replica {
         holder.addListener(listener);
     }
 
+    /** Makes the status include what access control warns of. The supplier must not block. */
+    public void setAccessWarning(Supplier<Optional<String>> warning) {
+        accessWarning = warning;
+    }
+
     @Override
     public RaftStatus status() {
         ServerParts parts = running;
@@ -624,6 +631,7 @@ public final class RaftNode implements Replica {
                 Stream.of(
                                 RememberingResolver.warning().stream(),
                                 QueuedOutput.STANDARD.warning().stream(),
+                                accessWarning.get().stream(),
                                 warnings.all().stream())
                         .flatMap(Function.identity())
                         .toList());

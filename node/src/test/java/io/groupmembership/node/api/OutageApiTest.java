@@ -9,6 +9,7 @@ import static org.hamcrest.Matchers.equalTo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.RequestProof;
@@ -20,6 +21,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -31,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a member's heartbeat key can do while the API server is away, and that it does nothing otherwise. */
+/** What a member's heartbeat key can do while the API server is away or refuses its pod's token, and that it does nothing otherwise. */
 @QuarkusTest
 @TestProfile(KubernetesNode.class)
 @Tag("essential")
@@ -74,7 +76,7 @@ class OutageApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {HANGS, 500, 503})
+    @ValueSource(ints = {HANGS, 401, 500, 503})
     void theLeaderHandsOverAndItsSuccessorSeesThat(int fault) throws IOException {
         apiServer(fault);
 
@@ -173,14 +175,80 @@ class OutageApiTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, 401", "401, 503", "403, 503", "429, 503"})
-    void theKeyDoesNotHelpARevokedTokenWhileTheApiServerAnswers(int answer, int status) {
+    @CsvSource({"200, 401", "403, 503", "429, 503"})
+    void theKeyDoesNotHelpAMemberWithoutAPodWhileTheApiServerAnswers(int answer, int status) {
         apiServer(500);
         send(a, "GET", group, "").statusCode(200);
         apiServer(answer);
 
         await().untilAsserted(() -> send(a, "GET", group, "").statusCode(status));
         send(a, "POST", path(a, ""), a.giveUp()).statusCode(status);
+    }
+
+    @Test
+    void aPodWhoseTokenIsRefusedHandsOverButDoesNothingElse() throws IOException {
+        as("ci").delete(path(a, "")).then().statusCode(200);
+        as("ci").delete(path(b, "")).then().statusCode(200);
+        Agent leader = joinAsPod("uid-1");
+        Agent standby = joinAsPod("uid-1");
+
+        List<JsonNode> lines = AccessLimitsApiTest.audited(
+                () -> send(leader, "POST", path(leader, ""), leader.giveUp()).statusCode(200));
+
+        assertThat(lines)
+                .extracting(line -> line.path("caller").asText())
+                .containsExactly("member:shop/" + name + "/" + leader.id + "#" + leader.incarnation);
+        send(standby, "GET", group, "").statusCode(200).body("leader", equalTo(standby.id));
+        refused(send(leader, "POST", path(leader, ""), "{\"lead\":true}"));
+        send(leader, "DELETE", path(leader, ""), "").statusCode(503).body("detail", containsString("invalid"));
+        send(leader, "POST", path(standby, ""), "{\"drained\":true}").statusCode(503);
+        send(leader, "PUT", group + "/policy", "{}").statusCode(401);
+        send(leader, "GET", group + "-other", "").statusCode(401);
+        send(new Agent(leader.id, leader.incarnation, standby.key), "GET", group, "")
+                .statusCode(401);
+    }
+
+    @Test
+    void theKeyOfAPodThatIsGoneIsWorthless() {
+        Agent replaced = joinAsPod("uid-2");
+        Agent deleted = joinAsPod("uid-1");
+        asNode().delete(podUrl(deleted.id)).then().statusCode(200);
+
+        send(replaced, "GET", group, "").statusCode(401);
+        send(deleted, "GET", group, "").statusCode(401);
+    }
+
+    @Test
+    void aDenialOfAValidTokenDecides() {
+        Agent pod = joinAsPod("uid-1");
+
+        as("stranger")
+                .header(RequestProof.HEADER, pod.proof("GET", group, ""))
+                .get(group)
+                .then()
+                .statusCode(403);
+    }
+
+    /** Adds a member with the pod uid uid-1. The API server then has a pod of its name with the given uid. */
+    private Agent joinAsPod(String uid) {
+        Agent agent = join("pod-" + UUID.randomUUID());
+        as("ci").body(Map.of("metadata", Map.of(PodRun.POD_UID, "uid-1")))
+                .post(path(agent, ""))
+                .then()
+                .statusCode(200);
+        asNode().body("{\"metadata\":{\"uid\":\"" + uid + "\"}}")
+                .put(podUrl(agent.id))
+                .then()
+                .statusCode(200);
+        return agent;
+    }
+
+    private static RequestSpecification asNode() {
+        return given().relaxedHTTPSValidation().header("Authorization", "Bearer node-token");
+    }
+
+    private String podUrl(String pod) {
+        return kubernetes + "/api/v1/namespaces/shop/pods/" + pod;
     }
 
     private static void refused(ValidatableResponse response) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits how full the cluster is, measured every two seconds; null from a node of an older version, and while
  *     the node has no Raft server
  * @param awaitedPeers how many peers the cluster must have before this node serves clients; null once it has had them
- * @param warnings names that DNS does not resolve, a blocked log, settings that have no effect, and files that others can read; null if there are none
+ * @param warnings names that DNS does not resolve, a blocked log, a token that Kubernetes refuses, settings that have no effect, and files that others can read; null if there are none
  * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
  *     unformed node reports that of the cluster that it would found from a backup, or 0
  */
@@ -50,6 +50,10 @@ public record RaftState(
         @Nullable List<Limit> limits,
         @Nullable Integer awaitedPeers,
         @Nullable List<String> warnings) {
+    /** The warning of a node that can admit no pod. */
+    public static final String TOKEN_REFUSED =
+            "the Kubernetes API server refuses this node's own token, so no pod can join through it";
+
     public RaftState {
         // a node of an older version does not send it
         silentPeers = silentPeers == null ? List.of() : silentPeers;

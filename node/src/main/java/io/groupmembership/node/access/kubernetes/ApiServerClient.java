@@ -132,6 +132,10 @@ final class ApiServerClient {
         return reachability.isUnreachable();
     }
 
+    boolean refusesToken() {
+        return reachability.refusesToken();
+    }
+
     /** Whether at least three quarters of the permitted calls are in flight. */
     boolean isBusy() {
         return permits.availablePermits() <= MAX_IN_FLIGHT / 4;

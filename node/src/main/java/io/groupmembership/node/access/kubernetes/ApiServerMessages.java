@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Builds requests to the API server and reads its answers: TokenReview and SubjectAccessReview, and a pod's label.
@@ -24,6 +25,10 @@ final class ApiServerMessages {
     private static final String SERVICE_ACCOUNT = "system:serviceaccount:";
     private static final String POD_NAME = "authentication.kubernetes.io/pod-name";
     private static final String POD_UID = "authentication.kubernetes.io/pod-uid";
+
+    /** The API server's words for a token whose account has another uid now, or is missing. */
+    private static final Pattern LOST_ACCOUNT =
+            Pattern.compile("service account UID .* does not match|serviceaccounts? \"[^\"]*\" not found");
 
     private ApiServerMessages() {}
 
@@ -45,7 +50,11 @@ final class ApiServerMessages {
         }
         JsonNode status = answer.json().path("status");
         if (!status.path("authenticated").asBoolean(false)) {
-            return new Authentication.Refused("the token is invalid, or not for the audience " + AUDIENCE);
+            return new Authentication.Refused(
+                    LOST_ACCOUNT.matcher(status.path("error").asText("")).find()
+                            ? "the token is invalid, because its ServiceAccount was deleted or recreated: restart the"
+                                    + " workload's pods, so that they get new tokens"
+                            : "the token is invalid, or not for the audience " + AUDIENCE);
         }
         if (!texts(status.path("audiences")).contains(AUDIENCE)) {
             return new Authentication.Refused("the token is not for the audience " + AUDIENCE);
@@ -120,6 +129,15 @@ final class ApiServerMessages {
                                 metadata.path("labels").path(PodRun.GROUP_LABEL).textValue())
                 ? new AccessDecision.Allow("the pod has the label of the group")
                 : new AccessDecision.Deny("the pod does not have the label of the group");
+    }
+
+    /** A pod that can't be read may still exist. */
+    static AccessDecision notGone(ApiServerClient.Response answer, PodIdentity pod) {
+        boolean isReplaced = answer.status() == 200
+                && !pod.uid().equals(answer.json().path("metadata").path("uid").textValue());
+        return answer.status() == 404 || isReplaced
+                ? new AccessDecision.Deny("the pod is gone")
+                : new AccessDecision.Allow("the pod is not known to be gone");
     }
 
     /** @param selector a label selector of namespaces, in kubectl's syntax */

@@ -9,6 +9,7 @@ import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.ExpiringCache;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
+import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +46,7 @@ public final class KubernetesAuthority implements AccessAuthority {
     private final ExpiringCache<String, AccessDecision> decisions;
     private final ExpiringCache<String, AccessDecision> namespaces;
     private final ExpiringCache<String, AccessDecision> labels;
+    private final ExpiringCache<String, AccessDecision> pods;
     private final Optional<String> allowedNamespaces;
 
     /** The namespace that the nodes run in, or empty if it is unknown. */
@@ -67,6 +69,7 @@ public final class KubernetesAuthority implements AccessAuthority {
         this.ownNamespace = ServiceAccountFiles.namespace(credentials);
         namespaces = decisions(clock);
         labels = decisions(clock);
+        pods = decisions(clock);
         callers = new ExpiringCache<>(
                 MAX_ANSWERS,
                 answer -> answer instanceof Authentication.Known,
@@ -106,6 +109,11 @@ public final class KubernetesAuthority implements AccessAuthority {
     @Override
     public boolean isUnreachable() {
         return server.isUnreachable();
+    }
+
+    @Override
+    public Optional<String> warning() {
+        return server.refusesToken() ? Optional.of(RaftState.TOKEN_REFUSED) : Optional.empty();
     }
 
     @Override
@@ -184,5 +192,16 @@ public final class KubernetesAuthority implements AccessAuthority {
                 AccessPolicy.sha256(pod.uid() + "/" + group),
                 () -> server.get(ApiServerMessages.podPath(pod))
                         .thenApply(answer -> ApiServerMessages.labelled(answer, pod, group))));
+    }
+
+    @Override
+    public CompletableFuture<AccessDecision> decideOnHeartbeatKey(PodIdentity pod) {
+        return decideOnNamespace(pod.namespace())
+                .thenCompose(namespace -> namespace instanceof AccessDecision.Allow
+                        ? withOutageTimeout(pods.get(
+                                AccessPolicy.sha256(pod.toString()),
+                                () -> server.get(ApiServerMessages.podPath(pod))
+                                        .thenApply(answer -> ApiServerMessages.notGone(answer, pod))))
+                        : CompletableFuture.completedFuture(namespace));
     }
 }

@@ -112,9 +112,7 @@ public class AccessGuard {
                     // not a denial: the caller opens a new stream with its renewed token
                     case Authentication.Refused _
                     when hasVerifiedTokenExpired(http, grant) -> CompletableFuture.completedFuture(false);
-                    case Authentication.Refused(String reason) ->
-                        CompletableFuture.completedFuture(
-                                logDenial(http, grant.caller(), grant.wanted(), new AccessDecision.Deny(reason)));
+                    case Authentication.Refused(String reason) -> mayContinueWithRefusedToken(http, grant, reason);
                     case Authentication.Unknown _ -> mayContinueInOutage(http, grant);
                 });
         return Future.fromCompletionStage(allowed, http.vertx().getOrCreateContext());
@@ -123,6 +121,16 @@ public class AccessGuard {
     /** If a heartbeat key admitted the request, nobody has verified its token, so the expiry may be forged. */
     private static boolean hasVerifiedTokenExpired(RoutingContext http, AccessGrant grant) {
         return !grant.isByHeartbeatKey() && Credentials.hasExpiredToken(http.request(), Instant.now());
+    }
+
+    private CompletableFuture<Boolean> mayContinueWithRefusedToken(
+            RoutingContext http, AccessGrant grant, String reason) {
+        CompletableFuture<Boolean> byKey = grant.isByHeartbeatKey()
+                ? decideOnHeartbeatKey(http, grant.match(), grant.wanted())
+                        .thenApply(decision -> !(decision instanceof AccessDecision.Deny))
+                : CompletableFuture.completedFuture(false);
+        return byKey.thenApply(
+                may -> may || logDenial(http, grant.caller(), grant.wanted(), new AccessDecision.Deny(reason)));
     }
 
     private CompletableFuture<Boolean> mayContinueInOutage(RoutingContext http, AccessGrant grant) {
@@ -179,7 +187,7 @@ public class AccessGuard {
                         .map(Problems::methodNotAllowed)
                         .orElseGet(() -> Problems.ofStatus(404))));
             case Authentication.Known(Caller caller) -> authorize(http, caller, match.get(), wanted);
-            case Authentication.Refused(String reason) -> done(denyUnauthenticated(http, wanted, reason));
+            case Authentication.Refused(String reason) -> afterRefusedToken(http, match, wanted, reason);
             case Authentication.Unknown(String reason) ->
                 fallBackToHeartbeatKey(
                         http, match, wanted, () -> denyUnavailable(http, Caller.ANONYMOUS, wanted, reason));
@@ -224,9 +232,45 @@ public class AccessGuard {
         if (match.isEmpty() || !control.authority().orElseThrow().isUnreachable()) {
             return done(refusal.get());
         }
-        return authenticateByHeartbeatKey(http, match.get(), wanted)
+        return admitByHeartbeatKey(http, match.get(), wanted, refusal);
+    }
+
+    /**
+     * Treats a member whose pod's token is refused as in an outage. So its other requests about members get 503 too,
+     * with which agents of all releases keep their membership.
+     */
+    private CompletableFuture<Verdict> afterRefusedToken(
+            RoutingContext http, Optional<Operations.Match> match, ResourceAttributes wanted, String reason) {
+        Supplier<Verdict> unauthenticated = () -> denyUnauthenticated(http, wanted, reason);
+        if (match.isEmpty() || !Credentials.hasTokenAndProof(http.request())) {
+            return done(unauthenticated.get());
+        }
+        Supplier<Verdict> refusal = wanted.resource().equals("members")
+                ? () -> denyUnavailable(http, Caller.ANONYMOUS, wanted, reason)
+                : unauthenticated;
+        return decideOnHeartbeatKey(http, match.get(), wanted).thenCompose(decision -> switch (decision) {
+            case AccessDecision.Allow _ -> admitByHeartbeatKey(http, match.get(), wanted, refusal);
+            case AccessDecision.Deny _ -> done(unauthenticated.get());
+            case AccessDecision.Unknown(String problem) ->
+                fallBackToHeartbeatKey(
+                        http, match, wanted, () -> denyUnavailable(http, Caller.ANONYMOUS, wanted, problem));
+        });
+    }
+
+    /** Decides whether a current member has signed the request, and its pod may do without a valid token. */
+    private CompletableFuture<AccessDecision> decideOnHeartbeatKey(
+            RoutingContext http, Operations.Match match, ResourceAttributes wanted) {
+        return CompletableFuture.supplyAsync(() -> outage.pod(http, match, wanted), readers)
+                .thenCompose(pod -> pod.map(control.authority().orElseThrow()::decideOnHeartbeatKey)
+                        .orElseGet(() -> CompletableFuture.completedFuture(
+                                new AccessDecision.Deny("no pod's member has signed the request"))));
+    }
+
+    private CompletableFuture<Verdict> admitByHeartbeatKey(
+            RoutingContext http, Operations.Match match, ResourceAttributes wanted, Supplier<Verdict> refusal) {
+        return authenticateByHeartbeatKey(http, match, wanted)
                 .thenApply(found -> found.map(member -> control.perCaller().tryAcquire(member.id())
-                                ? new Verdict.Admit(new AccessGrant(member, match.get(), wanted, false), "")
+                                ? new Verdict.Admit(new AccessGrant(member, match, wanted, false), "")
                                 : denyRateLimited(http, member, wanted))
                         .orElseGet(refusal));
     }

@@ -4,6 +4,7 @@ import io.groupmembership.node.access.AccessAuthority;
 import io.groupmembership.node.access.Authentication;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.CertificateAuthenticator;
+import io.groupmembership.protocol.heartbeat.RequestProof;
 import io.vertx.core.http.HttpServerRequest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -36,6 +37,11 @@ final class Credentials {
                     new Authentication.Refused("Authorization must be one Bearer token"));
         }
         return authority.authenticate(header.substring(BEARER.length()).strip());
+    }
+
+    /** Whether the request relies on a token rather than a certificate, and also carries the proof of a heartbeat key. */
+    static boolean hasTokenAndProof(HttpServerRequest request) {
+        return certificate(request.sslSession()).isEmpty() && request.headers().contains(RequestProof.HEADER);
     }
 
     /** Whether the request was authenticated by a token that has expired since. */

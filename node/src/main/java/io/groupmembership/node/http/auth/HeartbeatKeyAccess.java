@@ -5,6 +5,8 @@ import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.HeartbeatKeyRights;
 import io.groupmembership.node.access.Operations;
+import io.groupmembership.node.access.PodSelfAccess;
+import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.problem.Problems;
@@ -18,19 +20,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets a member authenticate with its heartbeat key while the Kubernetes API server is unreachable, for the few
- * requests that {@link HeartbeatKeyRights} allows.
+ * Lets a member authenticate with its heartbeat key while the Kubernetes API server is unreachable or refuses its pod's
+ * token, for the few requests that {@link HeartbeatKeyRights} allows.
  *
  * <p>{@link AccessGuard} admits such a request by its path and headers. A resource that changes a member must then call
  * {@link #checkBody}, because only the body shows whether the member merely gives something up.
  */
 @ApplicationScoped
 public class HeartbeatKeyAccess {
-    private static final String REASON = "the member's heartbeat key, while the Kubernetes API server can't be reached";
+    private static final String CAUSE = "the Kubernetes API server can't be reached, or refuses the pod's token";
+    private static final String REASON = "the member's heartbeat key, because " + CAUSE;
 
     private static final String RESTRICTION =
-            "the Kubernetes API server can't be reached: until it is back, a member can only"
-                    + " read its group, and give up its lead and shards";
+            CAUSE + ": until that ends, a member can only read its group, and give up its lead and shards";
 
     private final MemberKeyProvider keys;
     private final Replica replica;
@@ -58,6 +60,16 @@ public class HeartbeatKeyAccess {
                         "",
                         Set.of(),
                         Optional.empty()));
+    }
+
+    /** Returns the pod of the current member that signed this request, whatever it asks for. Blocks on the state's lock. */
+    Optional<PodIdentity> pod(RoutingContext http, Operations.Match match, ResourceAttributes wanted) {
+        GroupKey group = new GroupKey(wanted.namespace(), match.parameters().getOrDefault("group", ""));
+        return authenticProof(http, group)
+                .flatMap(proof -> replica.read(state -> state.member(group, proof.memberId())
+                        .filter(member -> member.incarnation() == proof.incarnation())
+                        .map(member -> member.spec().metadata().get(PodSelfAccess.POD_UID))
+                        .map(uid -> new PodIdentity(group.namespace(), proof.memberId(), uid))));
     }
 
     /**
@@ -107,9 +119,7 @@ public class HeartbeatKeyAccess {
         AccessGrant grant = AccessGrant.of(http).orElseThrow();
         boolean proved = proof(http).orElseThrow().covers(CollectedBody.bytes(http));
         if (!proved || !onlyGivesUp) {
-            String reason = proved
-                    ? RESTRICTION
-                    : "the Kubernetes API server can't be reached, and the proof is for another body";
+            String reason = proved ? RESTRICTION : CAUSE + ", and the proof is for another body";
             audit.logDenied(http, grant.caller(), grant.wanted(), "unavailable", reason);
             throw Problems.unavailable(reason);
         }

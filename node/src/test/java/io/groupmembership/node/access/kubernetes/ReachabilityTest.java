@@ -17,4 +17,16 @@ class ReachabilityTest {
         server.onCallEnded(server.onCallStarted());
         assertThat(server.isUnreachable()).isTrue();
     }
+
+    @Test
+    void aServerThatRefusesTheNodesOwnTokenIsUnreachable() {
+        long call = server.onCallStarted();
+        server.onResponse(401);
+        server.onCallEnded(call);
+        assertThat(server.isUnreachable()).isTrue();
+        assertThat(server.refusesToken()).isTrue();
+
+        server.onResponse(200);
+        assertThat(server.refusesToken()).isFalse();
+    }
 }

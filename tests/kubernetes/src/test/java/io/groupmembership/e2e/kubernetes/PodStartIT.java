@@ -129,7 +129,9 @@ class PodStartIT {
         team.awaitMembers("orphan", 1);
         // Kubernetes creates the account again, but the pod's token names the old one
         team.kubectl("delete", "serviceaccount/default");
-        awaitSidecarLog("orphan", "token is invalid", 1);
+        platform.await(
+                "the GM node has noticed",
+                () -> platform.kubectl("logs", "shared-0").contains("token is invalid"));
         team.kubectl("exec", "orphan", "-c", "app", "--", "touch", "/dev/shm/exit");
 
         team.await(
