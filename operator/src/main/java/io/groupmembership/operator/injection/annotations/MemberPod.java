@@ -2,6 +2,7 @@ package io.groupmembership.operator.injection.annotations;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.groupmembership.crds.ApiGroup;
@@ -112,6 +113,21 @@ public final class MemberPod {
         return initContainers(pod).stream()
                 .filter(container ->
                         SIDECAR_NAME.equals(container.getName()) && "Always".equals(container.getRestartPolicy()))
+                .findFirst();
+    }
+
+    /**
+     * The injected sidecar, if another webhook has dropped its {@code restartPolicy}, as those do that were built for
+     * Kubernetes before 1.28. Its variables tell it from a user's container with the same name.
+     */
+    public static Optional<Container> sidecarWithoutRestartPolicy(Pod pod) {
+        return initContainers(pod).stream()
+                .filter(_ -> annotations(pod).containsKey(INJECTED_ANNOTATION))
+                .filter(container -> SIDECAR_NAME.equals(container.getName()) && container.getRestartPolicy() == null)
+                .filter(container -> orEmpty(container.getEnv()).stream()
+                        .map(EnvVar::getName)
+                        .toList()
+                        .containsAll(List.of(GROUP_VARIABLE, SERVER_VARIABLE)))
                 .findFirst();
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
@@ -24,6 +25,7 @@ import io.groupmembership.operator.injection.webhook.InjectionDecision.Refuse;
 import io.groupmembership.protocol.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +147,8 @@ final class AdmissionHandler {
     }
 
     private AdmissionAnswer reviewPod(String uid, Pod pod, JsonNode object, Result.Known known, boolean dryRun) {
+        Optional<Container> damaged = MemberPod.sidecarWithoutRestartPolicy(pod);
+        damaged.ifPresent(sidecar -> sidecar.setRestartPolicy("Always"));
         InjectionDecision decision;
         ArrayNode patch;
         try {
@@ -170,6 +174,12 @@ final class AdmissionHandler {
             return reviewed(
                     denied(uid, 500, "InternalError", "can't inject the sidecar: see the webhook's log"), "Failed");
         }
+        List<String> warnings = new ArrayList<>();
+        if (damaged.isPresent()) {
+            PodMutator.restoreRestartPolicy(patch, object);
+            warnings.add("another webhook has dropped restartPolicy from the container " + MemberPod.SIDECAR_NAME
+                    + ", and it was restored: upgrade that webhook");
+        }
         return switch (decision) {
             case Inject(InjectionPlan plan) -> {
                 LOG.debugf(
@@ -177,9 +187,12 @@ final class AdmissionHandler {
                         name(object), known.namespace().name(), plan.cluster());
                 yield reviewed(patched(uid, patch, plan.warnings()), "injected");
             }
-            case InjectionDecision.RaiseCpu _ -> reviewed(patched(uid, patch, List.of()), "alreadyInjected");
-            case AlreadyInjected() -> reviewed(allowed(uid), "alreadyInjected");
-            case Readmit(RestoredPod restored) -> reviewed(patched(uid, patch, restored.warnings()), "alreadyInjected");
+            case AlreadyInjected _, InjectionDecision.RaiseCpu _ ->
+                reviewed(patch.isEmpty() ? allowed(uid) : patched(uid, patch, warnings), "alreadyInjected");
+            case Readmit(RestoredPod restored) -> {
+                warnings.addAll(restored.warnings());
+                yield reviewed(patched(uid, patch, warnings), "alreadyInjected");
+            }
             case NotOurs(String reason, boolean labelled) -> {
                 AdmissionResponse response = allowed(uid);
                 if (labelled) {

@@ -60,18 +60,23 @@ final class PodMutator {
 
     static ArrayNode raiseCpu(JsonNode pod) {
         ArrayNode patch = JSON.createArrayNode();
-        int index = pod.at("/spec/initContainers")
-                .valueStream()
-                .map(one -> one.path("name").asText())
-                .toList()
-                .indexOf(MemberPod.SIDECAR_NAME);
         for (String kind : List.of("limits", "requests")) {
-            add(
-                    patch,
-                    "/spec/initContainers/" + index + "/resources/" + kind + "/cpu",
-                    JSON.valueToTree(SidecarResources.MIN_CPU));
+            add(patch, sidecarPath(pod) + "/resources/" + kind + "/cpu", JSON.valueToTree(SidecarResources.MIN_CPU));
         }
         return patch;
+    }
+
+    static void restoreRestartPolicy(ArrayNode patch, JsonNode pod) {
+        add(patch, sidecarPath(pod) + "/restartPolicy", JSON.valueToTree("Always"));
+    }
+
+    private static String sidecarPath(JsonNode pod) {
+        return "/spec/initContainers/"
+                + pod.at("/spec/initContainers")
+                        .valueStream()
+                        .map(one -> one.path("name").asText())
+                        .toList()
+                        .indexOf(MemberPod.SIDECAR_NAME);
     }
 
     /** Points the sidecar and its CAs at the cluster of the pod's new namespace. */

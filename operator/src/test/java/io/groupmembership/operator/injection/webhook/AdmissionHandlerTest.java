@@ -82,6 +82,26 @@ class AdmissionHandlerTest {
     }
 
     @Test
+    void aRestartPolicyThatAnotherWebhookHasDroppedIsRestoredWithAWarning() throws IOException {
+        JsonNode pod = pod("a-pod-of-nothing-but-a-label");
+        JsonNode injected = JsonPatch.apply(patch(ask(review(pod))), pod);
+        JsonNode damaged = injected.deepCopy();
+        damaged.withObject("/spec/initContainers/0").remove("restartPolicy");
+
+        JsonNode response = ask(review(damaged));
+
+        assertThat(JsonPatch.apply(patch(response), damaged)).isEqualTo(injected);
+        assertThat(response.at("/warnings/0").asText()).contains("another webhook has dropped restartPolicy");
+    }
+
+    @Test
+    void aContainerThatOnlyImitatesTheSidecarIsRefused() throws IOException {
+        JsonNode response = ask(review(pod("refused-the-annotation-is-ours-and-the-container-is-not")));
+
+        assertThat(response.at("/status/message").asText()).contains("was not injected");
+    }
+
+    @Test
     void aRefusedPodIsToldWhyAndWhatToDo() throws IOException {
         JsonNode status = ask(review(pod("refused-a-mistyped-startup"))).path("status");
 
