@@ -29,6 +29,9 @@ public final class KubernetesClients {
                 // the part before the slash becomes the field manager of created and updated objects
                 .withUserAgent(ApiGroup.OPERATOR + "/" + ApiGroup.VERSION)
                 .build();
+        if (config.getNoProxy() != null) {
+            config.setNoProxy(NoProxy.normalize(config.getNoProxy()));
+        }
         return new KubernetesClientBuilder()
                 .withConfig(config)
                 .withHttpClientFactory(new ReconnectingFactory(gate))
