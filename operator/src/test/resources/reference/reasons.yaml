@@ -19,6 +19,9 @@
     NodesUnready:
       - The operator has nothing left to do, but some GM nodes are not ready.
       - Check their pods. The message has the cause if Kubernetes reports one.
+    TokenRefused:
+      - The Kubernetes API server refuses the tokens of the GM nodes themselves, so no pod can join. Members keep working.
+      - Nothing, if their ServiceAccount was deleted, because the operator then creates it again and restarts them. Otherwise delete their pods, one at a time.
     ConfigurationChanging:
       - The GM nodes are changing their Raft configuration, and the joint configuration is in force.
       - Wait.

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -32,6 +33,7 @@ import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -210,7 +212,7 @@ final class ClusterObserver {
                 names,
                 new NodeAdminClient(http),
                 pods,
-                new OutdatedPodDetector(statefulSet, revision -> revision(names, revision)));
+                new OutdatedPodDetector(statefulSet, serviceAccount(names), revision -> revision(names, revision)));
         List<Secret> identities = identities(names);
         ClusterObservation observation = new ClusterObservation(
                 names,
@@ -256,6 +258,18 @@ final class ClusterObserver {
         GroupMembershipCluster actual = kubernetes.resource(cluster).get();
         return actual == null
                 || !actual.getMetadata().getUid().equals(cluster.getMetadata().getUid());
+    }
+
+    /** Ignores an account that a wrong clock has dated in the future, because each new pod would be older than it. */
+    private Optional<ServiceAccount> serviceAccount(ClusterNames names) {
+        return Optional.ofNullable(kubernetes
+                        .serviceAccounts()
+                        .inNamespace(names.namespace())
+                        .withName(names.serviceAccount())
+                        .get())
+                .filter(account -> OutdatedPodDetector.created(account)
+                        .filter(Instant.now()::isBefore)
+                        .isEmpty());
     }
 
     private Optional<ControllerRevision> revision(ClusterNames names, String revision) {

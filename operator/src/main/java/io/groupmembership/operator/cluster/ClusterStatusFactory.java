@@ -177,7 +177,19 @@ public final class ClusterStatusFactory {
         int ready = observed.readyVoters();
         String count = ready + " of " + observed.desired().replicas() + " nodes are ready";
         String suffix = obstacle.map(words -> ". " + words).orElse("");
+        List<String> refused = observed.nodes().stream()
+                .filter(NodeObservation::hasRefusedToken)
+                .map(NodeObservation::nodeId)
+                .toList();
         return switch (step) {
+            case ClusterStep.Done _
+            when !refused.isEmpty() ->
+                new Finding(
+                        GroupMembershipClusterStatus.READY,
+                        Status.FALSE,
+                        "TokenRefused",
+                        "the Kubernetes API server refuses the tokens of " + String.join(", ", refused)
+                                + ", so no pod can join through them. If that lasts, delete these pods one at a time");
             case ClusterStep.Done _
             when ready == observed.desired().replicas() ->
                 new Finding(GroupMembershipClusterStatus.READY, Status.TRUE, "AllNodesReady", count);

@@ -91,8 +91,9 @@ final class NodeStartupDiagnosis {
                 .filter(observed.volumes(VolumeState.UNBOUND)::contains)
                 .flatMap(_ -> warning(names, "PersistentVolumeClaim", names.pvc(ordinal)))
                 .or(() -> lostMachine(observed, pod, ordinal))
-                .or(() ->
-                        unscheduled(pod).map(condition -> describe(pod, condition.getReason(), condition.getMessage())))
+                .or(() -> unscheduled(pod)
+                        .map(condition -> describe(pod, condition.getReason(), condition.getMessage()))
+                        .map(NodeStartupDiagnosis::withPreemptionAdvice))
                 .or(() -> waiting(pod))
                 .or(() -> waitingStates(pod).findAny().flatMap(_ -> warning(names, "Pod", nodeId)));
     }
@@ -108,6 +109,13 @@ final class NodeStartupDiagnosis {
         boolean ofResources =
                 refusal.contains("is forbidden") && (refusal.contains("cpu") || refusal.contains("memory"));
         return ofResources ? refusal + ": change spec.resources of the cluster, or the quota or limit range" : refusal;
+    }
+
+    private static String withPreemptionAdvice(String problem) {
+        return problem.contains("Insufficient ") && problem.contains("preemptionPolicy=Never")
+                ? problem + " Add a machine, or give the nodes a PriorityClass that may preempt"
+                        + " (docs/install-operator.md, Priority)"
+                : problem;
     }
 
     /** The time of the last occurrence; each reporter uses a different field. */

@@ -51,6 +51,7 @@ public final class EvidenceReporter implements AutoCloseable {
     // used only on the thread of the checks
     private final Map<UUID, ObservedRun> observedRuns = new HashMap<>();
     private final Map<UUID, Long> reportedIncarnations = new HashMap<>();
+    private boolean isFailing;
 
     /**
      * @param nodes base URLs of the cluster's nodes, asked before each request
@@ -135,6 +136,7 @@ public final class EvidenceReporter implements AutoCloseable {
             GroupKey group, List<EvidenceDecision.Termination> ended, Map<EvidenceDecision.Termination, UUID> podUids) {
         try {
             int removed = nodes.report(group, ended);
+            isFailing = false;
             ended.forEach(one -> Optional.ofNullable(podUids.get(one)).ifPresent(uid -> {
                 reportedIncarnations.put(uid, one.incarnation());
                 if (deleted.containsKey(uid)) {
@@ -143,7 +145,11 @@ public final class EvidenceReporter implements AutoCloseable {
             }));
             LOG.info("{}: {} of {} members ended with their containers", group, removed, ended.size());
         } catch (IOException e) {
-            LOG.info("{}: could not tell the nodes that {} members ended: {}", group, ended.size(), e.toString());
+            // without a majority, each group is retried every second
+            if (!isFailing) {
+                LOG.info("{}: could not tell the nodes that {} members ended: {}", group, ended.size(), e.toString());
+            }
+            isFailing = true;
             changed.checkAgain(ended.stream()
                     .flatMap(one -> Stream.ofNullable(podUids.get(one)))
                     .toList());

@@ -2,10 +2,21 @@ package io.groupmembership.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
+import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -33,10 +44,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The real reconciler forms, scales, restarts and repairs a cluster on an API server in memory. It takes turns with a
@@ -119,6 +134,81 @@ class ClusterLifecycleTest {
 
         nodes.setChanging(false);
         scale(1);
+    }
+
+    enum Damage {
+        DELETED,
+        EDITED
+    }
+
+    static Stream<Arguments> damages() {
+        return Stream.of(
+                        "StatefulSet/demo",
+                        "Service/demo",
+                        "Service/demo-nodes",
+                        "PodDisruptionBudget/demo",
+                        "ServiceAccount/demo-node",
+                        "RoleBinding/demo-node",
+                        "ClusterRoleBinding/" + NAMES.reviewerBinding())
+                .flatMap(object -> Stream.of(Damage.values()).map(damage -> Arguments.of(object, damage)));
+    }
+
+    /** A new operator applies all objects at once, as a running one does every minute. */
+    @ParameterizedTest
+    @MethodSource("damages")
+    void anObjectIsRestoredWithAndWithoutAMajority(String name, Damage damage) throws Exception {
+        form(3);
+        List<String> pvcs = controller.pvcUids();
+        List<String> peers = nodes.peerIds();
+        Resource<HasMetadata> object = new NodeManifests(cluster().get(), new DefaultImage("node:1"), false)
+                .allNamedObjects()
+                .filter(one ->
+                        name.equals(one.getKind() + "/" + one.getMetadata().getName()))
+                .<Resource<HasMetadata>>map(kubernetes::resource)
+                .findFirst()
+                .orElseThrow();
+        JsonNode before = contents(object.get());
+        restartsOperator = true;
+
+        for (String reason : List.of("AllNodesReady", "QuorumLost")) {
+            if (reason.equals("QuorumLost")) {
+                controller.disconnect(1);
+                controller.disconnect(2);
+            }
+            switch (damage) {
+                case DELETED -> object.delete();
+                case EDITED -> object.edit(ClusterLifecycleTest::edit);
+            }
+            assertThat(contents(object.get())).isNotEqualTo(before);
+
+            takeTurnsUntil(() ->
+                    contents(object.get()).equals(before) && ready().getReason().equals(reason));
+
+            assertThat(controller.pvcUids()).isEqualTo(pvcs);
+            assertThat(nodes.peerIds()).isEqualTo(peers);
+        }
+    }
+
+    private static HasMetadata edit(HasMetadata object) {
+        switch (object) {
+            case StatefulSet set -> set.getSpec().setReplicas(1);
+            case Service service -> service.getSpec().getSelector().put(ClusterNames.CLUSTER_LABEL, "other");
+            case PodDisruptionBudget budget -> budget.getSpec().setMaxUnavailable(new IntOrString(3));
+            case ServiceAccount account -> account.setAutomountServiceAccountToken(true);
+            case RoleBinding binding -> binding.setSubjects(List.of());
+            case ClusterRoleBinding binding -> binding.setSubjects(List.of());
+            default -> throw new IllegalArgumentException(object.getKind());
+        }
+        return object;
+    }
+
+    private JsonNode contents(@Nullable HasMetadata object) {
+        return object == null
+                ? MissingNode.getInstance()
+                : kubernetes
+                        .getKubernetesSerialization()
+                        .convertValue(object, ObjectNode.class)
+                        .without(List.of("metadata", "status"));
     }
 
     enum Obstacle {

@@ -214,7 +214,7 @@ class ClusterReconcilerTest {
         assertThat(readsOfOneReconcile())
                 .noneMatch(path -> path.contains("/poddisruptionbudgets/"))
                 .noneMatch(path -> path.contains("/pods?"))
-                .hasSizeLessThanOrEqualTo(22);
+                .hasSizeLessThanOrEqualTo(23);
     }
 
     @Test

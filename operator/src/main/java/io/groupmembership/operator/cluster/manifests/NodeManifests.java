@@ -143,6 +143,8 @@ public final class NodeManifests {
                 .withNewSpec()
                 .withType(serviceType(spec.serviceType()))
                 .withSelector(names.selector())
+                // all nodes have this label, but some platforms refuse two Services with the same selector
+                .addToSelector(ApiGroup.MANAGED_BY_LABEL, ApiGroup.OPERATOR)
                 .withPorts(httpPort())
                 .endSpec()
                 .build();
@@ -368,7 +370,8 @@ public final class NodeManifests {
                 .withAutomountServiceAccountToken(false)
                 .withEnableServiceLinks(false)
                 .withTerminationGracePeriodSeconds((long) TERMINATION_SECONDS)
-                .withNodeSelector(scheduling.nodeSelector())
+                .addToNodeSelector("kubernetes.io/os", "linux")
+                .addToNodeSelector(scheduling.nodeSelector())
                 .withAffinity(scheduling.affinity())
                 .withTolerations(scheduling.tolerations())
                 .withPriorityClassName(scheduling.priorityClassName())
@@ -434,6 +437,8 @@ public final class NodeManifests {
 
     private Map<String, String> podAnnotations() {
         Map<String, String> annotations = new HashMap<>(MeshExclusion.podAnnotations(cluster.getSpec()));
+        // an annotation of the namespace is meant for its applications
+        annotations.putIfAbsent("instrumentation.opentelemetry.io/inject-java", "false");
         List<String> certificateNames = cluster.getSpec().securityOrDefault().certificateNames();
         if (!certificateNames.isEmpty()) {
             annotations.put(CERTIFICATE_NAMES, String.join(",", certificateNames));

@@ -68,6 +68,7 @@ public final class ClusterPlan {
                         plan::recreateStuckPod,
                         plan::recordIdentity,
                         plan.recovery::resumeRecorded,
+                        plan::startVoters,
                         plan::refuseIfDataLost,
                         plan::refuseIfSecretMissing,
                         plan::formEmptyNode,
@@ -180,6 +181,22 @@ public final class ClusterPlan {
                                 + observed.names().namespace() + "/"
                                 + observed.names().name())
                 : new RecordIdentity(first.peerId(), first.recoveryEpoch());
+    }
+
+    /**
+     * If somebody has scaled the StatefulSet down, starts the voters again whose volumes still exist. This needs no
+     * majority, because they may be that majority. If only node 0 is left and it can't tell who votes, node 1 starts
+     * alone, because retained volumes must not start together. A request for a recovery is answered first.
+     */
+    private Optional<ClusterStep> startVoters() {
+        boolean asksSecondNode =
+                observed.configuration().isEmpty() && observed.desired().replicas() > 1;
+        return (asksSecondNode ? Stream.of(1) : observed.votingOrdinals().reversed().stream())
+                .filter(_ -> observed.desired().recoverFrom().isEmpty())
+                .filter(ordinal -> ordinal >= replicas())
+                .filter(observed.volumes(VolumeState.HAS_DATA)::contains)
+                .findFirst()
+                .map(highest -> new RaiseReplicas(highest + 1));
     }
 
     /**
@@ -494,7 +511,7 @@ public final class ClusterPlan {
                 .findFirst()
                 .map(node -> {
                     if (node.outdated()) {
-                        return new RestartPod(node.nodeId(), "its template is outdated");
+                        return new RestartPod(node.nodeId(), "it is older than its template or its ServiceAccount");
                     }
                     return observed.volumes(VolumeState.TOO_SMALL).contains(node.ordinal())
                             ? new GrowVolume(node.ordinal())
@@ -635,7 +652,8 @@ public final class ClusterPlan {
             return Optional.of(new MoveLeadership(leader, to));
         }
         return awaitSeats(next.nodeId())
-                .or(() -> Optional.of(new RestartPod(next.nodeId(), "its template is outdated")));
+                .or(() -> Optional.of(
+                        new RestartPod(next.nodeId(), "it is older than its template or its ServiceAccount")));
     }
 
     /**

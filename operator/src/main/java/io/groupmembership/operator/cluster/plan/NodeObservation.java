@@ -1,6 +1,7 @@
 package io.groupmembership.operator.cluster.plan;
 
 import io.groupmembership.protocol.api.RaftState;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -34,6 +35,11 @@ public record NodeObservation(
     /** No machine can run the pod. */
     public boolean isUnschedulable() {
         return stuckReason.equals(Optional.of(UNSCHEDULABLE));
+    }
+
+    /** The node reports that the API server refuses its own token. */
+    public boolean hasRefusedToken() {
+        return state.map(RaftState::warnings).orElse(List.of()).contains(RaftState.TOKEN_REFUSED);
     }
 
     /** The node answered, and its volume does not belong to a cluster yet. */

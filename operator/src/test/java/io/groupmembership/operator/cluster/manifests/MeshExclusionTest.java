@@ -49,7 +49,7 @@ class MeshExclusionTest {
                 .security(new Security(Security.Transport.PLAIN, Security.Access.OPEN, null, null));
 
         assertThat(pod(spec).getLabels()).doesNotContainKeys(ISTIO, AMBIENT);
-        assertThat(pod(spec).getAnnotations()).isEmpty();
+        assertThat(pod(spec).getAnnotations()).doesNotContainKey(LINKERD);
         assertThat(declaredProtocols(spec)).isEmpty();
     }
 

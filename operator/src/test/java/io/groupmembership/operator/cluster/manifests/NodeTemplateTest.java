@@ -75,4 +75,42 @@ class NodeTemplateTest {
         assertThat(service.getMetadata().getAnnotations()).containsEntry("example.com/dns", "groups");
         assertThat(service.getMetadata().getOwnerReferences()).isNotEmpty();
     }
+
+    @Test
+    void theServicesSelectTheSamePodsByDifferentSelectors() {
+        Map<String, String> selector = resources.clientService().getSpec().getSelector();
+
+        assertThat(selector).isNotEqualTo(resources.nodesService().getSpec().getSelector());
+        assertThat(resources
+                        .statefulSet(3)
+                        .getSpec()
+                        .getTemplate()
+                        .getMetadata()
+                        .getLabels())
+                .containsAllEntriesOf(selector);
+    }
+
+    @Test
+    void podsAskForLinuxAndForNoJavaAgentUnlessTheSpecDoes() {
+        String inject = "instrumentation.opentelemetry.io/inject-java";
+        var spec = new ClusterSpecBuilder()
+                .podAnnotations(Map.of(inject, "true"))
+                .scheduling(new Scheduling(Map.of("pool", "system"), null, null, null, null))
+                .build();
+        PodTemplateSpec chosen = new NodeManifests(
+                        GroupMembershipCluster.of("shop", "demo", spec), new DefaultImage("node:1"), false)
+                .statefulSet(3)
+                .getSpec()
+                .getTemplate();
+
+        assertThat(resources
+                        .statefulSet(3)
+                        .getSpec()
+                        .getTemplate()
+                        .getMetadata()
+                        .getAnnotations())
+                .containsEntry(inject, "false");
+        assertThat(chosen.getMetadata().getAnnotations()).containsEntry(inject, "true");
+        assertThat(chosen.getSpec().getNodeSelector()).isEqualTo(Map.of("kubernetes.io/os", "linux", "pool", "system"));
+    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevisionBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -26,8 +27,14 @@ class OutdatedPodDetectorTest {
             "demo-relaxed", revision(wanted("node:1", true)),
             "demo-image", revision(wanted("node:0", false)));
 
-    private final OutdatedPodDetector templates =
-            new OutdatedPodDetector(Optional.of(PRESENT), name -> Optional.ofNullable(revisions.get(name)));
+    private final OutdatedPodDetector templates = new OutdatedPodDetector(
+            Optional.of(PRESENT),
+            Optional.of(new ServiceAccountBuilder()
+                    .withNewMetadata()
+                    .withCreationTimestamp("2026-01-01T00:00:01Z")
+                    .endMetadata()
+                    .build()),
+            name -> Optional.ofNullable(revisions.get(name)));
 
     @Test
     void anotherSpreadOverMachinesRestartsNoNode() {
@@ -40,6 +47,16 @@ class OutdatedPodDetectorTest {
         assertThat(templates.isOutdated(pod("demo-present", "machine"))).isFalse();
         assertThat(templates.isOutdated(pod("demo-image", "machine"))).isTrue();
         assertThat(templates.isOutdated(pod("demo-forgotten", "machine"))).isTrue();
+    }
+
+    @Test
+    void aPodThatIsOlderThanItsAccountIsOutdated() {
+        Pod pod = pod("demo-present", "machine");
+
+        pod.getMetadata().setCreationTimestamp("2026-01-01T00:00:00Z");
+        assertThat(templates.isOutdated(pod)).isTrue();
+        pod.getMetadata().setCreationTimestamp("2026-01-01T00:00:01Z");
+        assertThat(templates.isOutdated(pod)).isFalse();
     }
 
     private static Pod pod(String revision, @Nullable String machine) {

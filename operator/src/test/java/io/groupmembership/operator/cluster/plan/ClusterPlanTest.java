@@ -559,6 +559,27 @@ class ClusterPlanTest {
     @Nested
     class WithoutMajority {
         @Test
+        void aSecondNodeStartsIfTheOnlyOneKnowsNoVoters() {
+            ObservationBuilder observed =
+                    ObservationBuilder.wanting(3).replicas(1).foundedOn("0a").pvcs(1, 2);
+
+            assertThat(observed.silent(0).next()).isEqualTo(new RaiseReplicas(2));
+            assertThat(observed.unformed("0x").next()).isEqualTo(new RaiseReplicas(2));
+        }
+
+        @Test
+        void votersThatSomebodyHasScaledAwayStartAgainButNoOtherVolumeDoes() {
+            assertThat(ObservationBuilder.wanting(5)
+                            .replicas(1)
+                            .foundedOn("0a")
+                            .configuration("", "0a", "1b", "2c")
+                            .running("0a")
+                            .pvcs(1, 2, 3, 4)
+                            .next())
+                    .isEqualTo(new RaiseReplicas(3));
+        }
+
+        @Test
         void nothingIsDoneAndTheMissingAreNamed() {
             waits(
                     ObservationBuilder.wanting(5)
@@ -615,7 +636,8 @@ class ClusterPlanTest {
                             .next())
                     .isEqualTo(reset);
             assertThat(observed.small(3).next()).isEqualTo(new GrowVolume(3));
-            assertThat(observed.outdated(3).next()).isEqualTo(new RestartPod("demo-3", "its template is outdated"));
+            assertThat(observed.outdated(3).next())
+                    .isEqualTo(new RestartPod("demo-3", "it is older than its template or its ServiceAccount"));
             waits(observed.terminating(3).next(), "NodesStarting", "demo-3");
         }
 
@@ -788,7 +810,7 @@ class ClusterPlanTest {
         @Test
         void followersComeFirst() {
             assertThat(three(3).outdated(0, 1, 2).next())
-                    .isEqualTo(new RestartPod("demo-0", "its template is outdated"));
+                    .isEqualTo(new RestartPod("demo-0", "it is older than its template or its ServiceAccount"));
             assertThat(three(3).outdated(1, 2).next())
                     .isInstanceOf(RestartPod.class)
                     .asString()
@@ -804,7 +826,8 @@ class ClusterPlanTest {
         void aLeaderThatCantSendLargeSnapshotsGivesWayToTheFirstUpgradedNode() {
             ObservationBuilder observed =
                     three(3).legacyRelease(true).running("0a", "1b", "2c").outdated(0, 1, 2);
-            assertThat(observed.next()).isEqualTo(new RestartPod("demo-0", "its template is outdated"));
+            assertThat(observed.next())
+                    .isEqualTo(new RestartPod("demo-0", "it is older than its template or its ServiceAccount"));
 
             waits(observed.legacyRelease(false).running("0a").unready(0).next(), "NodesStarting", "demo-0");
             assertThat(observed.running("0a").next()).isEqualTo(new MoveLeadership("demo-1", "demo-0"));
@@ -816,7 +839,7 @@ class ClusterPlanTest {
             assertThat(observed.next()).as("without an upgrade").isEqualTo(new RaiseReplicas(5));
 
             assertThat(observed.outdated(0, 1, 2).next())
-                    .isEqualTo(new RestartPod("demo-0", "its template is outdated"));
+                    .isEqualTo(new RestartPod("demo-0", "it is older than its template or its ServiceAccount"));
         }
 
         @Test
