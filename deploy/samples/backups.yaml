@@ -37,7 +37,9 @@ spec:
       template:
         metadata:
           labels: {app.kubernetes.io/name: groupmembership-backup}
+          annotations: {instrumentation.opentelemetry.io/inject-java: "false"}
         spec:
+          nodeSelector: {kubernetes.io/os: linux}
           serviceAccountName: demo-backup
           restartPolicy: Never
           enableServiceLinks: false

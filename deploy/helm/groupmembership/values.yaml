@@ -45,6 +45,9 @@ priorityClass:
   # Creates the PriorityClass groupmembership, which keeps applications from preempting the operator and the webhook.
   # Both use it, unless their priorityClassName names another.
   create: true
+  # Adds the PriorityClass groupmembership-preempting, and makes both use that. Its pods may evict those with a lower
+  # priority, including GM nodes that have no class, so follow the steps in docs/install-operator.md.
+  preempting: false
 
 operator:
   replicas: 2

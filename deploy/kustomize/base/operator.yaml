@@ -18,7 +18,9 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: groupmembership-operator}
+      annotations: {instrumentation.opentelemetry.io/inject-java: "false"}
     spec:
+      nodeSelector: {kubernetes.io/os: linux}
       serviceAccountName: groupmembership-operator
       priorityClassName: groupmembership
       enableServiceLinks: false

@@ -22,7 +22,9 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: groupmembership-webhook}
+      annotations: {instrumentation.opentelemetry.io/inject-java: "false"}
     spec:
+      nodeSelector: {kubernetes.io/os: linux}
       serviceAccountName: groupmembership-webhook
       priorityClassName: groupmembership
       enableServiceLinks: false

@@ -41,12 +41,15 @@ Puts the values into a Deployment of the manifests: (dict "root" $ "deployment" 
 {{- end -}}
 {{- with $image.pullSecrets -}}{{- $_ := set $spec "imagePullSecrets" . -}}{{- end -}}
 {{- $pod := .deployment.spec.template.metadata -}}
+{{- /* the manifests' own annotations are only defaults */ -}}
+{{- range $name, $_ := merge dict (.values.podAnnotations | default dict) (.root.Values.commonAnnotations | default dict) -}}{{- $_ := unset $pod.annotations $name -}}{{- end -}}
 {{- include "groupmembership.metadata" (list $pod .values.podLabels .values.podAnnotations) -}}
 {{- include "groupmembership.metadata" (list $pod .root.Values.commonLabels .root.Values.commonAnnotations) -}}
 {{- with .values.affinity -}}{{- $_ := set $spec "affinity" . -}}{{- end -}}
-{{- with .values.nodeSelector -}}{{- $_ := set $spec "nodeSelector" . -}}{{- end -}}
+{{- with .values.nodeSelector -}}{{- $_ := set $spec "nodeSelector" (merge dict . $spec.nodeSelector) -}}{{- end -}}
 {{- with .values.tolerations -}}{{- $_ := set $spec "tolerations" . -}}{{- end -}}
 {{- if eq (toString (.root.Values.priorityClass).create) "false" -}}{{- $_ := unset $spec "priorityClassName" -}}{{- end -}}
+{{- if (.root.Values.priorityClass).preempting -}}{{- $_ := set $spec "priorityClassName" "groupmembership-preempting" -}}{{- end -}}
 {{- with .values.priorityClassName -}}{{- $_ := set $spec "priorityClassName" . -}}{{- end -}}
 {{- with .values.port -}}
 {{- range $container.env -}}

@@ -1,5 +1,5 @@
 {{- /*
-The directories manifests and network-policies are links to deploy/kustomize. This template inserts the values and the
+The directories manifests, network-policies and preempting are links to deploy/kustomize. This template inserts the values and the
 release's namespace. It omits the Namespace, which helm creates, and the CRDs, which have their own chart.
 */ -}}
 {{- $texts := list -}}
@@ -10,6 +10,7 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- if .Values.networkPolicies.enabled -}}
 {{- range $path, $_ := .Files.Glob "network-policies/*.yaml" -}}{{- $texts = append $texts ($.Files.Get $path) -}}{{- end -}}
 {{- end -}}
+{{- if (.Values.priorityClass).preempting -}}{{- $texts = append $texts (.Files.Get "preempting/priority-class.yaml") -}}{{- end -}}
 {{- $omitted := list "Namespace" "Kustomization" "Component" -}}
 {{- if semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version -}}
 {{- $omitted = concat $omitted (list "ValidatingAdmissionPolicy" "ValidatingAdmissionPolicyBinding") -}}
@@ -18,7 +19,10 @@ release's namespace. It omits the Namespace, which helm creates, and the CRDs, w
 {{- if eq (toString (.Values.rbac).create) "false" -}}
 {{- $omitted = concat $omitted (list "ClusterRole" "ClusterRoleBinding" "Role" "RoleBinding") -}}
 {{- end -}}
-{{- if eq (toString (.Values.priorityClass).create) "false" -}}{{- $omitted = append $omitted "PriorityClass" -}}{{- end -}}
+{{- if eq (toString (.Values.priorityClass).create) "false" -}}
+{{- if .Values.priorityClass.preempting -}}{{- fail "priorityClass.preempting: needs priorityClass.create" -}}{{- end -}}
+{{- $omitted = append $omitted "PriorityClass" -}}
+{{- end -}}
 {{- $watched := .Values.watchNamespaces -}}
 {{- range .Values.clusterNamespaces -}}
 {{- if and $watched (not (has . $watched)) -}}{{- fail (printf "clusterNamespaces: %s must be in watchNamespaces too" .) -}}{{- end -}}

@@ -226,12 +226,33 @@ final class KubernetesCheck {
             int available = one.status() == null ? 0 : one.status().availableReplicas();
             String namespace = one.metadata().namespace();
             String what = name + ": " + available + " of " + one.spec().replicas() + " pods are available";
-            String advice = "kubectl describe pods -n " + namespace + " -l app.kubernetes.io/name=" + name;
+            String advice = available < one.spec().replicas() && needsPreemption(namespace, name)
+                    ? "no machine has room, and these pods may not preempt others: add a machine, or see Priority in"
+                            + " docs/install-operator.md"
+                    : "kubectl describe pods -n " + namespace + " -l app.kubernetes.io/name=" + name;
             if (available == 0) {
                 findings.add(Finding.failed(what, advice));
             } else {
                 findings.add(available < one.spec().replicas() ? Finding.warning(what, advice) : Finding.ok(what));
             }
+        }
+    }
+
+    private boolean needsPreemption(String namespace, String name) {
+        try {
+            String messages = kubectl(
+                    "get",
+                    "pods",
+                    "-n",
+                    namespace,
+                    "-l",
+                    "app.kubernetes.io/name=" + name,
+                    "-o",
+                    "jsonpath={.items[*].status.conditions[*].message}");
+            return messages.contains("Insufficient ") && messages.contains("preemptionPolicy=Never");
+        } catch (CliFailure e) {
+            // the caller may lack the right to list these pods
+            return false;
         }
     }
 

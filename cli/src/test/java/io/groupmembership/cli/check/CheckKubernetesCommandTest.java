@@ -20,6 +20,7 @@ final class CheckKubernetesCommandTest {
     private static final String KUBECTL = """
             case "$*" in
               *groupmembership-webhook*) file=webhook ;;
+              *pods*groupmembership-operator*) file=operator-pods ;;
               auth*) cat auth; grep -q yes auth; exit ;;
               *) file=$1-$2 ;;
             esac
@@ -109,6 +110,15 @@ final class CheckKubernetesCommandTest {
 
         assertThat(run.out()).containsPattern(level + " +group shop/web: " + state + ".*: the details");
         assertThat(run.exitCode()).isEqualTo(level.equals("failed") ? ExitCode.ERROR : ExitCode.OK);
+    }
+
+    @Test
+    void anOperatorThatMayNotPreemptIsReportedWithTheRemedy() throws IOException {
+        givenAHealthyInstallation();
+        answer("get-deployments", deployment(1));
+        answer("operator-pods", "1 Insufficient cpu. preemption: not eligible due to preemptionPolicy=Never.");
+
+        assertThat(check().out()).contains("these pods may not preempt others");
     }
 
     @Test

@@ -179,7 +179,8 @@ class HelmIT {
 
         JsonNode webhook = Objects.requireNonNull(after.remove(WEBHOOK)).path("spec");
         assertThat(webhook.path("replicas").asInt()).isEqualTo(2);
-        assertThat(webhook.at("/template/spec/nodeSelector").isMissingNode()).isTrue();
+        assertThat(pod.at("/nodeSelector/kubernetes.io~1os").asText()).isEqualTo("linux");
+        assertThat(webhook.at("/template/spec/nodeSelector")).hasSize(1);
         assertThat(webhook.at("/template/spec/containers/0/image").asText())
                 .isEqualTo("mirror/ours/groupmembership/operator:1.2.3");
         assertThat(webhook.at("/template/spec/containers/0/env"))
@@ -325,6 +326,28 @@ class HelmIT {
         assertThat(objects.values())
                 .flatMap(one -> one.findValuesAsText("priorityClassName"))
                 .containsExactly("ours");
+    }
+
+    @Test
+    void thePreemptingClassIsThatOfTheComponentAndBothDeploymentsUseIt() {
+        Map<String, JsonNode> objects = objects(system("--set", "priorityClass.preempting=true"));
+
+        assertThat(objects)
+                .containsKey("PriorityClass/groupmembership")
+                .containsAllEntriesOf(objects(kubernetes.kustomize("deploy/kustomize/components/preempting")));
+        assertThat(objects.values())
+                .flatMap(one -> one.findValuesAsText("priorityClassName"))
+                .containsExactly("groupmembership-preempting", "groupmembership-preempting");
+    }
+
+    @Test
+    void aUserCanAskForOpenTelemetrysAgent() {
+        String inject = "instrumentation.opentelemetry.io/inject-java";
+
+        assertThat(objects(system("--set-json", "operator.podAnnotations={\"" + inject + "\":\"true\"}"))
+                        .values())
+                .flatMap(one -> one.findValuesAsText(inject))
+                .containsExactlyInAnyOrder("true", "false");
     }
 
     @Test
