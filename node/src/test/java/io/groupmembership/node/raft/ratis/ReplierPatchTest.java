@@ -3,7 +3,6 @@ package io.groupmembership.node.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -60,7 +59,7 @@ class ReplierPatchTest {
                     .build();
         }
 
-        A callAnsweredBy(RaftPeerId replier) throws IOException {
+        A callAnsweredBy(RaftPeerId replier) throws Exception {
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(ServerServiceDefinition.builder(String.valueOf(method.getServiceName()))
                             .addMethod(method, ServerCalls.asyncUnaryCall((_, answers) -> {
@@ -75,8 +74,9 @@ class ReplierPatchTest {
                     .intercept(new ReplierPatch())
                     .build();
             try {
-                return ClientCalls.blockingUnaryCall(
-                        channel, method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES), request);
+                // a blocking call can hang, because GrpcCallExecutors replaces the executor that would wake it
+                return ClientCalls.futureUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request)
+                        .get(1, TimeUnit.MINUTES);
             } finally {
                 channel.shutdownNow();
                 server.shutdownNow();
@@ -149,12 +149,12 @@ class ReplierPatchTest {
 
     @ParameterizedTest
     @MethodSource("exchanges")
-    void onlyTheAnswerOfTheAskedPeerArrives(Exchange<?, ?> exchange) throws IOException {
+    void onlyTheAnswerOfTheAskedPeerArrives(Exchange<?, ?> exchange) throws Exception {
         assertThat(exchange.callAnsweredBy(ASKED)).isEqualTo(exchange.reply().apply(ASKED));
         assertThat(ReplierPatch.takeMisdirection(ASKING, ASKED)).isFalse();
 
         assertThatThrownBy(() -> exchange.callAnsweredBy(RaftPeerId.valueOf("node-3")))
-                .hasMessage("UNAVAILABLE: this node is node-3, not node-2");
+                .hasRootCauseMessage("UNAVAILABLE: this node is node-3, not node-2");
         assertThat(ReplierPatch.takeMisdirection(ASKING, ASKED))
                 .isEqualTo(RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(
                         exchange.method().getServiceName()));
