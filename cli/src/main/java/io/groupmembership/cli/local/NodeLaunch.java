@@ -20,8 +20,7 @@ import java.util.Optional;
 public record NodeLaunch(
         Path java, Path nodeJar, Optional<Path> jvmArguments, Optional<Path> aotCache, List<String> extraJvmArguments) {
     /** Keep the JVM from printing warnings about an unsuitable cache to the node's log, which people read. */
-    public static final List<String> SILENT_CACHE =
-            List.of("-Xlog:aot=off", "-Xlog:aot*=off", "-Xlog:cds=off", "-Xlog:cds*=off");
+    public static final List<String> SILENT_CACHE = List.of("-Xlog:aot*=off,cds*=off:stderr");
 
     private static final String JAR = "quarkus-run.jar";
 
