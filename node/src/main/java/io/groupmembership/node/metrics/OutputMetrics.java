@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.inject.Singleton;
 import java.util.function.ToDoubleFunction;
 
-/** Counts the log lines that a blocked output has cost. */
+/** Counts the log lines that a blocked or failing output has cost. */
 @Singleton
 class OutputMetrics implements MeterBinder {
     @Override
@@ -18,7 +18,7 @@ class OutputMetrics implements MeterBinder {
 
     private static void count(MeterRegistry registry, String kind, ToDoubleFunction<QueuedOutput> dropped) {
         FunctionCounter.builder("gm.log.lines.dropped", QueuedOutput.STANDARD, dropped)
-                .description("Log lines that were dropped because the output was blocked")
+                .description("Log lines that were dropped because the output was blocked or failed")
                 .tag("kind", kind)
                 .register(registry);
     }

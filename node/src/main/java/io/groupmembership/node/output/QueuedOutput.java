@@ -3,11 +3,13 @@ package io.groupmembership.node.output;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes lines on a thread of its own, so that a full pipe or a stalled disk blocks nobody who logs. If the queue is
- * full, new lines are dropped and counted. Half of it is reserved for the audit lines of changes. Thread-safe.
+ * full, new lines are dropped and counted, and so are those of a write that fails. Half of the queue is reserved for the audit lines of changes. Thread-safe.
  */
 public final class QueuedOutput extends OutputStream {
     private static final int MAX_BYTES = 8 * 1024 * 1024;
@@ -30,11 +32,14 @@ public final class QueuedOutput extends OutputStream {
             MAX_BYTES,
             text -> LoggerFactory.getLogger(QueuedOutput.class).warn(text));
 
-    private final PrintStream out;
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Line(byte[] bytes, boolean isAudit) {}
+
+    private final OutputStream out;
     private final int maxBytes;
     private final Consumer<String> warnings;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-    private final Queue<byte[]> waiting = new ArrayDeque<>();
+    private final Queue<Line> waiting = new ArrayDeque<>();
 
     /** The bytes that are waiting or being written. */
     private long queuedBytes;
@@ -43,8 +48,11 @@ public final class QueuedOutput extends OutputStream {
     private long droppedAudit;
     private long droppedOther;
 
+    /** Why the last write failed; empty if it succeeded. */
+    private Optional<String> failure = Optional.empty();
+
     QueuedOutput(OutputStream out, int maxBytes, Consumer<String> warnings) {
-        this.out = new PrintStream(out, false, StandardCharsets.UTF_8);
+        this.out = out;
         this.maxBytes = maxBytes;
         this.warnings = warnings;
         Thread.ofPlatform().name("output").daemon().start(this::writeAll);
@@ -75,7 +83,7 @@ public final class QueuedOutput extends OutputStream {
             progressNanos = System.nanoTime();
         }
         if (queuedBytes < (IS_AUDIT.isBound() ? maxBytes : maxBytes / 2)) {
-            waiting.add(line.toByteArray());
+            waiting.add(new Line(line.toByteArray(), IS_AUDIT.isBound()));
             queuedBytes += line.size();
             notifyAll();
         } else if (IS_AUDIT.isBound()) {
@@ -89,16 +97,17 @@ public final class QueuedOutput extends OutputStream {
     private void writeAll() {
         long reportedAudit = 0;
         long reportedOther = 0;
+        Optional<String> failed = Optional.empty();
         try {
             while (true) {
-                byte[] lines = takeWaiting();
-                out.writeBytes(lines);
-                onWritten(lines.length);
+                List<Line> lines = takeWaiting();
+                failed = tryToWrite(lines, failed.isPresent());
+                onWriteEnded(lines, failed);
                 long audit = droppedAudit() - reportedAudit;
                 long other = droppedOther() - reportedOther;
-                if (audit + other > 0 && hasRoom()) {
-                    audit(() -> warnings.accept("the output was blocked, so " + audit + " audit lines of changes and "
-                            + other + " other lines were dropped"));
+                if (audit + other > 0 && failed.isEmpty() && hasRoom()) {
+                    audit(() -> warnings.accept("the output was blocked or failed, so " + audit
+                            + " audit lines of changes and " + other + " other lines were dropped"));
                     reportedAudit += audit;
                     reportedOther += other;
                 }
@@ -108,19 +117,43 @@ public final class QueuedOutput extends OutputStream {
         }
     }
 
-    private synchronized byte[] takeWaiting() throws InterruptedException {
+    /** Returns why the write failed. */
+    private Optional<String> tryToWrite(List<Line> lines, boolean afterFailure) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        if (afterFailure) {
+            // the failed write may have left half a line
+            bytes.write('\n');
+        }
+        lines.forEach(one -> bytes.writeBytes(one.bytes));
+        try {
+            bytes.writeTo(out);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private synchronized List<Line> takeWaiting() throws InterruptedException {
         while (waiting.isEmpty()) {
             wait();
         }
-        ByteArrayOutputStream lines = new ByteArrayOutputStream();
-        while (!waiting.isEmpty() && lines.size() < BUFFER_BYTES) {
-            lines.writeBytes(waiting.remove());
+        List<Line> lines = new ArrayList<>();
+        for (int bytes = 0; !waiting.isEmpty() && bytes < BUFFER_BYTES; bytes += lines.getLast().bytes.length) {
+            lines.add(waiting.remove());
         }
-        return lines.toByteArray();
+        return lines;
     }
 
-    private synchronized void onWritten(long bytes) {
-        queuedBytes -= bytes;
+    private synchronized void onWriteEnded(List<Line> lines, Optional<String> failed) {
+        failure = failed;
+        for (Line one : lines) {
+            queuedBytes -= one.bytes.length;
+            if (failed.isPresent() && one.isAudit) {
+                droppedAudit++;
+            } else if (failed.isPresent()) {
+                droppedOther++;
+            }
+        }
         progressNanos = System.nanoTime();
         notifyAll();
     }
@@ -149,11 +182,12 @@ public final class QueuedOutput extends OutputStream {
         return droppedOther;
     }
 
-    /** Says that the output is blocked, followed by a colon and what to do. */
+    /** Says that the output is blocked or fails, followed by a colon and what to do. */
     public synchronized Optional<String> warning() {
         return queuedBytes > 0 && System.nanoTime() - progressNanos > BLOCKED_AFTER.toNanos()
                 ? Optional.of(
                         "its log output is blocked, so lines may be lost: check the program or disk that receives it")
-                : Optional.empty();
+                : failure.map(reason -> "its log output fails (" + reason
+                        + "), so lines are lost: check the program or disk that receives it");
     }
 }

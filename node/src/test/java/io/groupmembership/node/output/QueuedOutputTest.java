@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -60,5 +62,38 @@ class QueuedOutputTest {
 
         await().until(() -> written.size() == 100_001);
         assertThat(queue.droppedOther()).isZero();
+    }
+
+    @Test
+    void theLinesOfAFailedWriteAreCountedAndTheLossIsReportedOnceWritesSucceed() {
+        AtomicBoolean full = new AtomicBoolean(true);
+        QueuedOutput failing = new QueuedOutput(
+                new OutputStream() {
+                    @Override
+                    public void write(int oneByte) throws IOException {
+                        if (full.get()) {
+                            throw new IOException("No space left on device");
+                        }
+                        written.write(oneByte);
+                    }
+                },
+                1_000,
+                warnings::add);
+        PrintStream log = new PrintStream(failing, true, StandardCharsets.UTF_8);
+
+        log.println("other");
+        QueuedOutput.audit(() -> IntStream.range(0, 3).forEach(i -> log.println("audit " + i)));
+
+        await().until(() -> failing.droppedAudit() == 3 && failing.droppedOther() == 1);
+        assertThat(failing.warning().orElseThrow()).contains("No space left on device");
+        assertThat(warnings).isEmpty();
+
+        full.set(false);
+        log.println("later");
+
+        await().until(() -> !warnings.isEmpty());
+        assertThat(warnings).singleElement().asString().contains("3 audit lines of changes and 1 other lines");
+        assertThat(written.toString(StandardCharsets.UTF_8)).isEqualTo("\nlater\n");
+        assertThat(failing.warning()).isEmpty();
     }
 }
