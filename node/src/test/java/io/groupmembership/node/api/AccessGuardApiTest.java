@@ -20,6 +20,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,22 @@ class AccessGuardApiTest {
         given().post("/q/metrics").then().statusCode(401);
         with("reader-token").get("/q/metrics").then().statusCode(403);
         with("all-token").get("/q/metrics").then().statusCode(200).body(containsString("gm_access_denied_total"));
+    }
+
+    @Test
+    void nothingThatACallerInventsBecomesALabelOfAMetric() throws IOException {
+        for (String token : List.of("unknown", "all-token")) {
+            for (String method : List.of("INVENTED", "GET", "OPTIONS", "POST")) {
+                for (String path : List.of("/invented", "/page/invented", "/q/health/invented", GROUPS + "invented")) {
+                    var _ = RawHttp.exchange(
+                            RestAssured.port, method + " " + path + " HTTP/1.1\nAuthorization: Bearer " + token);
+                }
+            }
+        }
+
+        assertThat(with("all-token").get("/q/metrics").asString().lines())
+                .anyMatch(line -> line.contains("method=\"OTHER\""))
+                .noneMatch(line -> line.toLowerCase(Locale.ROOT).contains("invented"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.zjsonpatch.JsonPatch;
 import io.groupmembership.operator.settings.OperatorSettings;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.quarkus.tls.TlsConfigurationRegistry;
@@ -19,6 +20,8 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,9 @@ class AdmissionHandlerTest {
     @Inject
     OperatorSettings settings;
 
+    @Inject
+    MeterRegistry metrics;
+
     @BeforeEach
     void aNamespaceWithACluster() throws IOException {
         InjectionCase one = InjectionCase.named("a-pod-of-nothing-but-a-label");
@@ -53,6 +59,20 @@ class AdmissionHandlerTest {
     @Test
     void thisTestIgnoresTheUsersKubeconfig() {
         assertThat(kubernetes.getConfiguration().getAutoConfigure()).isFalse();
+    }
+
+    @Test
+    void nothingThatACallerInventsBecomesALabelOfAMetric() {
+        for (String method : List.of("INVENTED", "GET", "OPTIONS", "POST")) {
+            for (String path : List.of("/invented", "/mutate", "/mutate/invented", "/mutate;invented")) {
+                given().urlEncodingEnabled(false).request(method, path);
+            }
+        }
+
+        assertThat(metrics.getMeters())
+                .map(meter -> meter.getId().toString())
+                .anyMatch(id -> id.contains("method=OTHER"))
+                .noneMatch(id -> id.toLowerCase(Locale.ROOT).contains("invented"));
     }
 
     @Test
