@@ -21,6 +21,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @QuarkusTest
@@ -69,6 +70,44 @@ class KeyValueApiTest {
             assertThat(answer).startsWith("HTTP/1.1 20");
             assertThat(given().get(path).asByteArray()).isEqualTo(value);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cas=0, If-None-Match",
+        "version=999, If-Match",
+        "prevIndex=7, If-Match",
+        "prevExist=false, If-None-Match",
+        "prevValue=old, ETag",
+        "acquire=session, if-leader",
+        "release=session, if-leader",
+        "ttl=0, metadata",
+        "lease=7, metadata",
+        "recurse, prefix=PREFIX",
+        "Recursive=true, prefix=PREFIX",
+        "range_end=z, prefix=PREFIX",
+        "flags=0&flags=42, its value",
+        "value=new, body",
+        "ns=bank, the path names"
+    })
+    void aParameterOfEtcdOrConsulIsRefusedWithOurEquivalent(String query, String advice) throws IOException {
+        put(given(), "old");
+
+        for (String method : new String[] {"PUT ", "DELETE "}) {
+            assertThat(RawHttp.exchange(RestAssured.port, method + path + "?" + query + " HTTP/1.1"))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("is not supported", advice);
+        }
+
+        assertThat(given().get(path + "?" + query).asString()).isEqualTo("old");
+    }
+
+    @Test
+    void parametersThatChangeNothingAreIgnored() {
+        given().body("1")
+                .put(path + "?flags=0&recurse=false&lease=0&ttl=&prev_kv=true&trace=abc")
+                .then()
+                .statusCode(201);
     }
 
     @Test

@@ -96,6 +96,7 @@ class KeyWriteHandler {
 
     private static KvCondition condition(RoutingContext http) {
         KeyParameters.refuseMistakenConditions(http);
+        ForeignParameters.refuse(http);
         return EntityTags.condition(
                 RequestHeaders.single(http.request(), "If-Match"),
                 RequestHeaders.single(http.request(), "If-None-Match"));
