@@ -7,6 +7,7 @@
   <properties>
     <it.forks>${test.half-the-cores}</it.forks>
     <caches.skip>${skipITs}</caches.skip>
+    <generator.skip>true</generator.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-e2e-client</artifactId><scope>test</scope></dependency>
@@ -58,6 +59,28 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- for GeneratedClientsIT; the generator has its own copies of many libraries, so it stays off the class path -->
+            <id>openapi-generator</id><phase>pre-integration-test</phase><goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${generator.skip}</skip>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}/openapi-generator/lib</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.openapitools</groupId><artifactId>openapi-generator-cli</artifactId><version>7.27.0</version>
+                  <outputDirectory>${project.build.directory}/openapi-generator</outputDirectory>
+                </artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId></artifactItem>
+                <artifactItem><groupId>jakarta.annotation</groupId><artifactId>jakarta.annotation-api</artifactId></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
@@ -75,6 +98,19 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <id>long</id>
+      <properties><generator.skip>false</generator.skip></properties>
+    </profile>
+    <profile>
+      <id>all</id>
+      <properties><generator.skip>false</generator.skip></properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><generator.skip>false</generator.skip></properties>
+    </profile>
     <profile>
       <id>lint</id>
       <properties><caches.skip>true</caches.skip></properties>

@@ -73,6 +73,32 @@ class DescriptionApiTest {
                 .contains("Problem", "JoinRequest", "JoinResponse", "View", "ViewChange", "Event", "Removal", "Policy");
     }
 
+    @Test
+    void operationsAndIntegersAreDescribedAsGeneratorsNeedThem() throws IOException {
+        JsonNode api =
+                new JsonMapper().readTree(given().get("/q/openapi?format=json").asByteArray());
+
+        api.get("paths")
+                .properties()
+                .forEach(path -> path.getValue().forEach(operation -> {
+                    assertThat(operation.get("tags")).as(path.getKey()).hasSize(1);
+                    assertThat(operation
+                                    .path("parameters")
+                                    .valueStream()
+                                    .filter(parameter ->
+                                            parameter.path("in").asText().equals("path"))
+                                    .map(parameter -> path.getKey()
+                                            .indexOf("{" + parameter.get("name").asText() + "}")))
+                            .as(path.getKey())
+                            .isSorted();
+                }));
+        // without a format, an integer gets 32 bits
+        assertThat(api.get("paths").findValues("schema"))
+                .filteredOn(schema -> schema.path("type").asText().equals("integer"))
+                .isNotEmpty()
+                .allMatch(schema -> schema.has("format"));
+    }
+
     /** Generators call an inline object after its schema and field, and drop what uses it if that name is taken. */
     @Test
     void noSchemaHasTheNameOfAnInlineObject() {

@@ -35,6 +35,8 @@ public final class FieldLimits {
             "BatchJoinRequest", List.of("members"),
             "EvidenceRequest", List.of("by", "members"),
             "Ended", List.of("memberId", "incarnation", "failed", "detail"),
+            // otherwise a generated Go client has both a method and a field HasAddress
+            "Member", List.of("memberId", "address", "incarnation"),
             "LeadRequest", List.of("memberId"),
             "Problem", List.of("type", "title", "status", "detail"));
 

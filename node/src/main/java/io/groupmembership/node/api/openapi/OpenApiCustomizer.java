@@ -5,6 +5,7 @@ import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.Limits;
 import io.quarkus.smallrye.openapi.OpenApiFilter;
 import java.math.BigDecimal;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,8 @@ import org.eclipse.microprofile.openapi.models.responses.APIResponse;
 
 /**
  * Adds to the OpenAPI document what all requests have in common (problems, the idempotency key, the consistency of
- * reads), and the streams, which are not served by resources.
+ * reads), and the streams, which are not served by resources. Each operation has only one tag, because generators
+ * declare it once for each tag.
  */
 @OpenApiFilter(stages = OpenApiFilter.RunStage.BUILD)
 public final class OpenApiCustomizer implements OASFilter {
@@ -113,7 +115,9 @@ public final class OpenApiCustomizer implements OASFilter {
                 "Event",
                 OASFactory.createSchema()
                         .addType(SchemaType.OBJECT)
-                        .addProperty("event", type(SchemaType.STRING).enumeration(List.of("snapshot", "view", "reset")))
+                        .addProperty(
+                                "event",
+                                type(SchemaType.STRING).enumeration(List.of("snapshot", "view", "reset", "member")))
                         .addProperty("id", type(SchemaType.STRING).pattern("^[0-9]+$"))
                         .addProperty("data", type(SchemaType.STRING).contentMediaType("application/json"))
                         .description("A server-sent event of the stream. `snapshot`: a whole View, for a new watcher."
@@ -142,6 +146,7 @@ public final class OpenApiCustomizer implements OASFilter {
                 .addProperty("group", type(SchemaType.STRING))
                 .addProperty("view", type(SchemaType.INTEGER).format("int64"))
                 .addProperty("leader", type(SchemaType.STRING))
+                .addProperty("summary", type(SchemaType.STRING))
                 .addProperty(
                         "joined",
                         type(SchemaType.ARRAY).items(OASFactory.createSchema().ref("Member")))
@@ -171,8 +176,7 @@ public final class OpenApiCustomizer implements OASFilter {
                         "Streams of changes, as server-sent events. A node that has lost contact with a majority ends"
                                 + " them, unless they have `consistency=stale`: resume at another node."));
         Operation view = api.getPaths().getPathItem(GROUP_PATH).getGET();
-        view.addTag("watch")
-                .addParameter(query("watch", "`true` asks for a stream of server-sent events")
+        view.addParameter(query("watch", "`true` asks for a stream of server-sent events")
                         .schema(type(SchemaType.BOOLEAN).defaultValue(false)))
                 .addParameter(query(
                                 "instance",
@@ -224,8 +228,7 @@ public final class OpenApiCustomizer implements OASFilter {
                                         + " `synced`: the list is complete. Events have ids only from then on."));
         for (String path : List.of(KEYS_PATH, KEYS_PATH + "/{key}")) {
             Operation read = api.getPaths().getPathItem(path).getGET();
-            read.addTag("watch")
-                    .addParameter(query("watch", "`true` asks for a stream of server-sent events")
+            read.addParameter(query("watch", "`true` asks for a stream of server-sent events")
                             .schema(type(SchemaType.BOOLEAN).defaultValue(false)))
                     .addParameter(lastEventId().schema(type(SchemaType.STRING)));
             read.getResponses()
@@ -240,13 +243,14 @@ public final class OpenApiCustomizer implements OASFilter {
 
     private static Parameter lastEventId() {
         return header("Last-Event-ID", "Only for streams: the id of the last event that the client has")
-                .schema(type(SchemaType.INTEGER).minimum(BigDecimal.ZERO));
+                .schema(type(SchemaType.INTEGER).format("int64").minimum(BigDecimal.ZERO));
     }
 
     private static void complete(String path, PathItem.HttpMethod method, Operation operation) {
         if (!path.startsWith("/v1/")) {
             return;
         }
+        sortPathParameters(path, operation);
         if (operation.getParameters() != null
                 && operation.getParameters().stream().anyMatch(one -> "Last-Event-ID".equals(one.getName()))) {
             operation.addParameter(header(
@@ -291,6 +295,17 @@ public final class OpenApiCustomizer implements OASFilter {
                     .schema(entityTag()));
         } else if (operation.getRequestBody() != null) {
             addResponseRef(operation, "415", "UnsupportedMediaType");
+        }
+    }
+
+    /** Generated clients take their arguments in this order, so it must be that of the path. */
+    private static void sortPathParameters(String path, Operation operation) {
+        if (operation.getParameters() != null) {
+            operation.setParameters(operation.getParameters().stream()
+                    .sorted(Comparator.comparingInt(parameter -> parameter.getIn() == Parameter.In.PATH
+                            ? path.indexOf("{" + parameter.getName() + "}")
+                            : path.length()))
+                    .toList());
         }
     }
 
