@@ -19,6 +19,16 @@ groups:
           summary: 'Group membership {{ $labels.gm_cluster }} has no leader: nobody can join, and nobody who crashes is removed'
           runbook: docs/alerts.md#groupmembershipnoleader
 
+      # A deposed leader steps down within seconds. Nodes without the label may belong to several clusters on purpose,
+      # and a node may be scraped twice.
+      - alert: GroupMembershipTwoLeaders
+        expr: count by (gm_cluster) (max by (gm_cluster, instance) (gm_raft_is_leader{gm_cluster!=""}) == 1) > 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Group membership {{ $labels.gm_cluster }} has {{ $value }} Raft leaders: its nodes are separate clusters, and each elects its own leaders'
+          runbook: docs/alerts.md#groupmembershiptwoleaders
+
       # Based on what the leader reports. After one failure, a cluster of five is not at risk: it survives another one.
       - alert: GroupMembershipMajorityAtRisk
         expr: |
@@ -127,6 +137,15 @@ groups:
         annotations:
           summary: 'Group membership {{ $labels.gm_cluster }}: the certificate of node {{ or $labels.pod $labels.instance }} ends in {{ $value | humanizeDuration }}, and nobody has renewed it'
           runbook: docs/alerts.md#groupmembershipcertificateends
+
+      # Files don't fit together while they are being copied, and DNS does not know a node while it restarts.
+      - alert: GroupMembershipNodeWarning
+        expr: gm_node_warnings > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Group membership {{ $labels.gm_cluster }}: node {{ or $labels.pod $labels.instance }} has a warning about its settings or files; gm check prints it'
+          runbook: docs/alerts.md#groupmembershipnodewarning
 
       - alert: GroupMembershipWatchersRefused
         expr: increase(gm_watch_refused_total[5m]) > 0

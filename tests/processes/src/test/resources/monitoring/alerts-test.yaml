@@ -354,3 +354,39 @@ tests:
             exp_annotations:
               summary: 'Group membership c: work of n/a has not been done for 3m 0s (LeaderNotReady)'
               runbook: docs/alerts.md#groupmembershipnobodyworks
+
+  # split: two clusters; election: the old leader is late; twice: two jobs scrape one node; the last two have no label
+  - name: two lasting Raft leaders under one name
+    interval: 1m
+    input_series:
+      - {series: 'gm_raft_is_leader{gm_cluster="split", instance="a"}', values: '1x9'}
+      - {series: 'gm_raft_is_leader{gm_cluster="split", instance="b"}', values: '1x9'}
+      - {series: 'gm_raft_is_leader{gm_cluster="election", instance="a"}', values: '1x6 0x2'}
+      - {series: 'gm_raft_is_leader{gm_cluster="election", instance="b"}', values: '0x4 1x4'}
+      - {series: 'gm_raft_is_leader{gm_cluster="twice", instance="a", job="one"}', values: '1x9'}
+      - {series: 'gm_raft_is_leader{gm_cluster="twice", instance="a", job="two"}', values: '1x9'}
+      - {series: 'gm_raft_is_leader{instance="x"}', values: '1x9'}
+      - {series: 'gm_raft_is_leader{instance="y"}', values: '1x9'}
+    alert_rule_test:
+      - alertname: GroupMembershipTwoLeaders
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, gm_cluster: split}
+            exp_annotations:
+              summary: 'Group membership split has 2 Raft leaders: its nodes are separate clusters, and each elects its own leaders'
+              runbook: docs/alerts.md#groupmembershiptwoleaders
+
+  - name: a node's warning is an alert if it lasts, and until it is mended
+    interval: 1m
+    input_series:
+      - {series: 'gm_node_warnings{gm_cluster="c", instance="a"}', values: '1 2x13 0x5'}
+      - {series: 'gm_node_warnings{gm_cluster="c", instance="b"}', values: '0x9 1 1 0x8'}
+    alert_rule_test:
+      - alertname: GroupMembershipNodeWarning
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, gm_cluster: c, instance: a}
+            exp_annotations:
+              summary: 'Group membership c: node a has a warning about its settings or files; gm check prints it'
+              runbook: docs/alerts.md#groupmembershipnodewarning
+      - {alertname: GroupMembershipNodeWarning, eval_time: 16m}

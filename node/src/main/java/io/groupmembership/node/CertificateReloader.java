@@ -1,8 +1,7 @@
 package io.groupmembership.node;
 
+import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.node.tls.NodeTls;
-import io.groupmembership.protocol.tls.CertificateLife;
-import io.groupmembership.protocol.tls.ReloadingTls;
 import io.quarkus.runtime.StartupEvent;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -35,10 +34,10 @@ class CertificateReloader {
         });
     }
 
-    private synchronized void warnIfExpiring(ReloadingTls tls) {
+    private synchronized void warnIfExpiring(NodeCertificates tls) {
         Instant now = Instant.now();
-        tls.start()
-                .flatMap(start -> tls.expiry().flatMap(end -> new CertificateLife(start, end).warning(now)))
+        tls.life()
+                .warning(now)
                 .filter(warning -> !warning.equals(lastWarning) || now.isAfter(warnedAt.plus(WARNING_INTERVAL)))
                 .ifPresent(warning -> {
                     lastWarning = warning;

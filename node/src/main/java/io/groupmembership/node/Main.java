@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node once its identity is known. */
@@ -54,7 +55,7 @@ public final class Main {
         System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
         try {
             // these are read again later; reading them here ends the process with a clear message if they are invalid
-            NodeTls tls = NodeTls.of(setting("gm.tls-dir").map(Path::of));
+            NodeTls tls = NodeTls.of(setting("gm.tls-dir").map(Path::of), setting("gm.host"));
             NodeIdentity identity = awaitIdentity(required("gm.node-id"), Path.of(required("gm.data-dir")), tls);
             Optional<Path> secrets = setting("gm.secrets-file").map(Path::of);
             if (secrets.isPresent()) {
@@ -153,6 +154,9 @@ public final class Main {
         DataDirectoryLock.acquire(dataDirectory);
         VolumeMetadata volume = VolumeMetadata.open(dataDirectory, nodeId);
         if (volume.formed().isEmpty()) {
+            // the log starts only after the formation, which these mistakes may prevent
+            Stream.concat(SettingWarnings.ofHost(host).stream(), tls.warnings().stream())
+                    .forEach(warning -> System.out.println("gm-node: warning: " + warning));
             Optional<HealthServer> health =
                     healthPort.map(port -> new HealthServer(bind, port, () -> true, () -> false));
             volume = BootstrapServer.awaitFormation(dataDirectory, volume, host, bind, NodePorts.ofBase(basePort), tls);

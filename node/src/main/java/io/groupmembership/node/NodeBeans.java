@@ -1,8 +1,8 @@
 package io.groupmembership.node;
 
 import io.groupmembership.membership.detection.ClusterTiming;
-import io.groupmembership.node.access.AccessAuthority;
 import io.groupmembership.node.access.AccessControl;
+import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -19,6 +19,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
+import java.util.Optional;
+import org.eclipse.microprofile.config.ConfigProvider;
 
 /** Provides CDI beans for the parts of a node that are plain Java objects. */
 @ApplicationScoped
@@ -46,15 +48,22 @@ public class NodeBeans {
 
     @Produces
     @Singleton
-    NodeTls tls(NodeSettings settings) {
-        return NodeTls.of(settings.tlsDir());
+    NodeTls tls(NodeSettings settings, NodeIdentity identity) {
+        return NodeTls.of(settings.tlsDir(), Optional.of(identity.self().host()));
     }
 
     @Produces
     @Singleton
-    RaftNode raft(NodeIdentity identity, NodeSettings settings, NodeTls tls, Provider<AccessControl> access) {
+    RaftNode raft(
+            NodeIdentity identity,
+            NodeSettings settings,
+            NodeTls tls,
+            ReloadingSecrets secrets,
+            Provider<AccessControl> access,
+            Provider<PodSource> pods) {
         RaftNode raft = new RaftNode(identity, settings, tls.reloading(), ProcessExit.HALT);
-        raft.setAccessWarning(() -> access.get().authority().flatMap(AccessAuthority::warning));
+        raft.setOtherWarnings(
+                new NodeWarnings(settings, ConfigProvider.getConfig(), identity, tls, secrets, access, pods)::all);
         return raft;
     }
 

@@ -6,6 +6,7 @@ import io.groupmembership.operator.certificate.WebhookCertificates;
 import io.groupmembership.operator.cluster.ClusterReconciler;
 import io.groupmembership.operator.connection.WriteGate;
 import io.groupmembership.operator.kubernetes.RequiredVersion;
+import io.groupmembership.operator.settings.BareDurations;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.javaoperatorsdk.operator.Operator;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +75,7 @@ public class ControllerLifecycle {
 
     void start(@Observes StartupEvent event) {
         executor.execute(this::checkVersion);
+        BareDurations.warnings(ConfigProvider.getConfig()).forEach(LOG::warn);
         if (settings.role() != OperatorSettings.Role.CONTROLLER) {
             return;
         }

@@ -2,7 +2,7 @@ package io.groupmembership.node.access;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.PodSource.PodIdentity;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,9 +36,9 @@ public interface AccessAuthority {
         return false;
     }
 
-    /** Says so if the authority refuses this node's own token. */
-    default Optional<String> warning() {
-        return Optional.empty();
+    /** Returns what the node's owner must correct. Each text ends with a colon and what to do. */
+    default List<String> warnings() {
+        return List.of();
     }
 
     /** Whether so many checks are in flight that joins must wait, to leave capacity for the requests of members. */

@@ -2,6 +2,7 @@ package io.groupmembership.node.access;
 
 import io.groupmembership.membership.pod.ObservedPod;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,6 +45,11 @@ public interface PodSource {
 
     /** Prepares for the first lookup in the background. */
     default void connect() {}
+
+    /** Says so if the credentials for the API server can't be reloaded. */
+    default Optional<String> warning() {
+        return Optional.empty();
+    }
 
     /** Reloads the credentials; blocks. */
     void refresh();

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides on access by a policy file, which is reloaded while the node runs.
  *
- * <p>If the file has a mistake, the last good policy stays in force, even after a restart. The mistake is logged, and
- * is written to {@value #MISTAKE_FILE} beside the last good policy until it is fixed, so that gm status can show it.
+ * <p>If the file has a mistake, the last good policy stays in force, even after a restart. The mistake is logged, is
+ * among the {@link #warnings}, and is written to {@value #MISTAKE_FILE} beside the last good policy until it is fixed, so that gm status can show it.
  */
 public final class PolicyFileAuthority implements AccessAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFileAuthority.class);
@@ -32,6 +34,8 @@ public final class PolicyFileAuthority implements AccessAuthority {
     private volatile AccessPolicy policy;
     private String text;
     private String problem = "";
+    private volatile Optional<String> reloadWarning = Optional.empty();
+    private volatile List<String> contentWarnings = List.of();
 
     /**
      * Reads the file. If it has a mistake, the last good policy stays in force, as on a running node.
@@ -46,7 +50,8 @@ public final class PolicyFileAuthority implements AccessAuthority {
             text = content(file);
             policy = PolicyReader.read(text);
             saveLastGood(text);
-            writeMistakeFile("");
+            checkContent(text);
+            reportMistake("");
         } catch (NoSuchFileException e) {
             throw new PolicyException("gm.policy-file " + file + " does not exist");
         } catch (IOException | PolicyException e) {
@@ -57,8 +62,9 @@ public final class PolicyFileAuthority implements AccessAuthority {
             } catch (IOException | PolicyException _) {
                 throw new PolicyException("gm.policy-file " + file + ": " + reason(e));
             }
+            checkContent(text);
             LOG.warn("gm.policy-file {}: {}. The last good policy stays in force", file, reason(e));
-            writeMistakeFile(reason(e));
+            reportMistake(reason(e));
         }
     }
 
@@ -71,19 +77,31 @@ public final class PolicyFileAuthority implements AccessAuthority {
                 text = now;
                 saveLastGood(now);
                 LOG.info("reloaded gm.policy-file {}", file);
+                checkContent(now);
             }
             if (!problem.isEmpty()) {
                 problem = "";
-                writeMistakeFile("");
+                reportMistake("");
             }
         } catch (IOException | PolicyException e) {
             String now = e.toString();
             if (!now.equals(problem)) {
-                writeMistakeFile(reason(e));
+                reportMistake(reason(e));
                 LOG.warn("gm.policy-file {}: {}. The previous policy stays in force", file, reason(e));
                 problem = now;
             }
         }
+    }
+
+    private void checkContent(String valid) {
+        contentWarnings = PolicyWarnings.of(valid);
+        contentWarnings.forEach(LOG::warn);
+    }
+
+    @Override
+    public List<String> warnings() {
+        // after a failed reload, the other warnings would name the lines of an older file
+        return reloadWarning.map(List::of).orElse(contentWarnings);
     }
 
     private static String reason(Exception e) {
@@ -94,7 +112,12 @@ public final class PolicyFileAuthority implements AccessAuthority {
         return SavedText.utf8(SmallFile.read(file, MAX_KIB));
     }
 
-    private void writeMistakeFile(String mistake) {
+    /** @param mistake empty if the file is valid */
+    private void reportMistake(String mistake) {
+        reloadWarning = mistake.isEmpty()
+                ? Optional.empty()
+                : Optional.of("gm.policy-file " + file
+                        + " can't be loaded, so the previous tokens and rules stay in force: " + mistake);
         Path mistakeFile = lastGood.resolveSibling(MISTAKE_FILE);
         try {
             if (mistake.isEmpty()) {

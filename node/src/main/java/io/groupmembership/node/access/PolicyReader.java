@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -163,6 +164,10 @@ public final class PolicyReader {
         } catch (UnrecognizedPropertyException e) {
             throw new PolicyException(path(e) + " (line " + line(e) + ") is an unknown field");
         } catch (MismatchedInputException e) {
+            if (e.getProcessor() instanceof YAMLParser parser && parser.isCurrentAlias()) {
+                throw new PolicyException(path(e) + " (line " + line(e)
+                        + ") is a YAML alias, which is not supported: write the value itself");
+            }
             throw new PolicyException(
                     e.getPath().isEmpty()
                             ? "the file must have tokens, rules or both"

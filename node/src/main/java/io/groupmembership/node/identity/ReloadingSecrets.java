@@ -1,6 +1,7 @@
 package io.groupmembership.node.identity;
 
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
+import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
     private final long graceNanos;
     private final LongSupplier clock;
     private volatile ClusterSecrets current;
-    private String problem = "";
+    private volatile Optional<String> warning = Optional.empty();
     private int appended;
     private long appendedNanos;
 
@@ -54,17 +55,21 @@ public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
         }
         try {
             adopt(SecretsFile.parse(file.get()));
-            problem = "";
+            warning = Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            String now = e.toString();
-            if (!now.equals(problem)) {
-                LOG.warn(
-                        "gm.secrets-file {} can't be reloaded, and the previous secrets stay in use: {}",
-                        file.get(),
-                        e.getMessage());
-                problem = now;
+            Optional<String> now = Optional.of("gm.secrets-file " + file.get()
+                    + " can't be reloaded, and the previous secrets stay in use: "
+                    + (e instanceof IOException unread ? UnreadableFile.reason(unread) : e.getMessage()));
+            if (!now.equals(warning)) {
+                now.ifPresent(LOG::warn);
+                warning = now;
             }
         }
+    }
+
+    /** Says why the last reload failed. */
+    public Optional<String> warning() {
+        return warning;
     }
 
     private void adopt(ClusterSecrets read) {

@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.inject.Singleton;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -55,6 +56,11 @@ class NodeMetrics implements MeterBinder {
                 "Nodes of the cluster",
                 state -> state.peers().size());
         raftGauge(registry, "gm.nodes.live", "Live nodes of the cluster", this::live);
+        raftGauge(
+                registry,
+                "gm.node.warnings",
+                "Warnings about this node's settings, files, log and DNS; gm check prints them",
+                state -> Objects.requireNonNullElse(state.warnings(), List.of()).size());
         Gauge.builder("gm.raft.is.leader", replica, from -> from.status().isLeader() ? 1 : 0)
                 .description("1 if this node leads, else 0")
                 .register(registry);

@@ -5,7 +5,7 @@ import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.raft.ratis.FirstAnswerTimeout;
 import io.groupmembership.node.raft.ratis.LogPositionService;
 import io.groupmembership.node.raft.ratis.RecipientPatch;
-import io.groupmembership.protocol.tls.ReloadingTls;
+import io.groupmembership.node.tls.NodeCertificates;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -77,17 +77,17 @@ public final class LogPositionClient implements AutoCloseable {
     private volatile boolean sweeperIdle;
 
     /** @param startingNanos see {@link FirstAnswerTimeout} */
-    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, LongSupplier startingNanos) {
+    LogPositionClient(RaftGroupId groupId, Optional<NodeCertificates> tls, LongSupplier startingNanos) {
         this(groupId, tls, Duration.ofMillis(SILENCE_TIMEOUT_MILLIS), startingNanos);
     }
 
     /** @param silenceTimeout how long a connection may stay without an answer */
-    LogPositionClient(RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceTimeout) {
+    LogPositionClient(RaftGroupId groupId, Optional<NodeCertificates> tls, Duration silenceTimeout) {
         this(groupId, tls, silenceTimeout, () -> 0);
     }
 
     private LogPositionClient(
-            RaftGroupId groupId, Optional<ReloadingTls> tls, Duration silenceTimeout, LongSupplier startingNanos) {
+            RaftGroupId groupId, Optional<NodeCertificates> tls, Duration silenceTimeout, LongSupplier startingNanos) {
         this.silenceTimeoutNanos = () -> FirstAnswerTimeout.nanos(silenceTimeout.toNanos(), startingNanos.getAsLong());
         this.groupId = groupId.toByteString().toByteArray();
         this.tls = GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(RaftTls.parameters(tls)));

@@ -43,9 +43,9 @@ import io.groupmembership.node.raft.replica.StateListener;
 import io.groupmembership.node.raft.replica.UnavailableException;
 import io.groupmembership.node.raft.storage.RaftVolume;
 import io.groupmembership.node.schedule.PeriodicJobs;
+import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.RaftState;
-import io.groupmembership.protocol.tls.ReloadingTls;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -104,7 +104,7 @@ public final class RaftNode implements Replica {
 
     private final NodeIdentity identity;
     private final NodeSettings settings;
-    private final Optional<ReloadingTls> tls;
+    private final Optional<NodeCertificates> tls;
     private final ProcessExit processExit;
     private final Function<MembershipState, Long> longestLease;
     private final FormatSupport formats;
@@ -122,7 +122,7 @@ public final class RaftNode implements Replica {
     private final PeerMailbox mailbox = new PeerMailbox();
     private final InboundReachability reachability;
     private final SecurityWarnings warnings;
-    private volatile Supplier<Optional<String>> accessWarning = Optional::empty;
+    private volatile Supplier<List<String>> otherWarnings = List::of;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-retries").daemon().factory());
 
@@ -158,7 +158,8 @@ public final class RaftNode implements Replica {
             PeerConditions conditions) {}
 
     /** @param tls TLS for the connections to other nodes; plain text if empty */
-    public RaftNode(NodeIdentity identity, NodeSettings settings, Optional<ReloadingTls> tls, ProcessExit processExit) {
+    public RaftNode(
+            NodeIdentity identity, NodeSettings settings, Optional<NodeCertificates> tls, ProcessExit processExit) {
         this(identity, settings, tls, processExit, MembershipState::longestHeldLeaseMillis);
     }
 
@@ -166,7 +167,7 @@ public final class RaftNode implements Replica {
     RaftNode(
             NodeIdentity identity,
             NodeSettings settings,
-            Optional<ReloadingTls> tls,
+            Optional<NodeCertificates> tls,
             ProcessExit processExit,
             Function<MembershipState, Long> longestLease) {
         this.longestLease = longestLease;
@@ -606,9 +607,9 @@ public final class RaftNode implements Replica {
         holder.addListener(listener);
     }
 
-    /** Makes the status include what access control warns of. The supplier must not block. */
-    public void setAccessWarning(Supplier<Optional<String>> warning) {
-        accessWarning = warning;
+    /** Makes the status include the warnings of the other parts of the node. The supplier must not block. */
+    public void setOtherWarnings(Supplier<List<String>> supplier) {
+        otherWarnings = supplier;
     }
 
     @Override
@@ -631,7 +632,7 @@ public final class RaftNode implements Replica {
                 Stream.of(
                                 RememberingResolver.warning().stream(),
                                 QueuedOutput.STANDARD.warning().stream(),
-                                accessWarning.get().stream(),
+                                otherWarnings.get().stream(),
                                 warnings.all().stream())
                         .flatMap(Function.identity())
                         .toList());

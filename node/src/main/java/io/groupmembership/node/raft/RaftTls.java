@@ -1,6 +1,7 @@
 package io.groupmembership.node.raft;
 
 import io.groupmembership.node.tls.CipherSuites;
+import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.protocol.tls.PeerGroups;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import java.util.Optional;
@@ -21,7 +22,7 @@ final class RaftTls {
     private RaftTls() {}
 
     /** Returns the parameters for servers and clients. */
-    static Parameters parameters(Optional<ReloadingTls> reloading) {
+    static Parameters parameters(Optional<NodeCertificates> reloading) {
         Parameters parameters = new Parameters();
         reloading.ifPresent(tls -> {
             GrpcConfigKeys.TLS.setConf(parameters, configuration(tls, PEERS));
@@ -30,7 +31,7 @@ final class RaftTls {
         return parameters;
     }
 
-    private static GrpcTlsConfig configuration(ReloadingTls tls, Set<String> groups) {
+    private static GrpcTlsConfig configuration(NodeCertificates tls, Set<String> groups) {
         GrpcTlsConfig.Builder builder = GrpcTlsConfig.newBuilder();
         builder.setName("gm");
         builder.setKeyManager(tls.keyManager());

@@ -6,8 +6,8 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.replica.RefusedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
+import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.protocol.api.RaftState;
-import io.groupmembership.protocol.tls.ReloadingTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * does not take the caller's word for the configuration. The other peers answer only for their own Raft group, so their
  * answers also prove that the cluster and the recovery epoch are this peer's.
  */
-record ResetCheck(NodeIdentity identity, Optional<ReloadingTls> tls) {
+record ResetCheck(NodeIdentity identity, Optional<NodeCertificates> tls) {
     private static final Logger LOG = LoggerFactory.getLogger(ResetCheck.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -6,6 +6,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,22 +25,39 @@ final class KeyFilePermissions {
      * @throws InvalidSetupException if it is refused, or its permissions can't be read
      */
     static void check(Path key) {
-        if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
-            return;
+        refusalReason(key).ifPresent(reason -> {
+            throw new InvalidSetupException("gm.tls-dir: " + reason);
+        });
+        if (Files.isSymbolicLink(key) && othersMayRead(key)) {
+            LOG.warn("gm.tls-dir: everybody can read {}: set the volume's defaultMode to 0440", key);
         }
-        boolean mounted = Files.isSymbolicLink(key);
+    }
+
+    /** Returns why {@link #check} would refuse the file. */
+    static Optional<String> refusalReason(Path key) {
         try {
-            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(key);
-            boolean others = permissions.contains(PosixFilePermission.OTHERS_READ);
-            if (mounted && others) {
-                LOG.warn("gm.tls-dir: everybody can read {}: set the volume's defaultMode to 0440", key);
-            } else if (!mounted && (others || permissions.contains(PosixFilePermission.GROUP_READ))) {
-                throw new InvalidSetupException(
-                        "gm.tls-dir: users other than the owner can read " + key + ": chmod 600 " + key);
-            }
+            Set<PosixFilePermission> permissions = permissions(key);
+            boolean exposed = permissions.contains(PosixFilePermission.OTHERS_READ)
+                    || permissions.contains(PosixFilePermission.GROUP_READ);
+            return exposed && !Files.isSymbolicLink(key)
+                    ? Optional.of("users other than the owner can read " + key + ": chmod 600 " + key)
+                    : Optional.empty();
         } catch (IOException e) {
-            throw new InvalidSetupException(
-                    "gm.tls-dir: the permissions of " + key + " can't be read: " + e.getMessage());
+            return Optional.of("the permissions of " + key + " can't be read: " + e.getMessage());
         }
+    }
+
+    private static boolean othersMayRead(Path key) {
+        try {
+            return permissions(key).contains(PosixFilePermission.OTHERS_READ);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static Set<PosixFilePermission> permissions(Path key) throws IOException {
+        return FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
+                ? Files.getPosixFilePermissions(key)
+                : Set.of();
     }
 }

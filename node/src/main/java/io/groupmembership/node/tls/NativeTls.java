@@ -40,7 +40,7 @@ public final class NativeTls {
     }
 
     /** Returns empty on a platform without the library, or if it can't be loaded from the temporary directory. */
-    public static Optional<NativeTls> ifAvailable(ReloadingTls tls) {
+    public static Optional<NativeTls> ifAvailable(NodeCertificates tls) {
         if (!OpenSsl.isAvailable()) {
             LOG.info(
                     "BoringSSL can't be loaded, so agents' connections cost more: {}",

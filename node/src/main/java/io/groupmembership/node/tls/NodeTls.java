@@ -13,12 +13,13 @@ import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's certificates, and the rules for client certificates: optional at the clients' port, while the admin port
@@ -26,14 +27,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param reloading empty if the node uses plain text
  */
-public record NodeTls(Optional<ReloadingTls> reloading) {
+public record NodeTls(Optional<NodeCertificates> reloading) {
     /** The configuration of a node without TLS. */
     public static final NodeTls PLAIN = new NodeTls(Optional.empty());
 
     /** The groups that the admin port serves. */
     static final Set<String> ADMIN_CALLERS = Set.of(PeerGroups.NODES, PeerGroups.ADMINISTRATORS);
-
-    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
 
     /** Session tickets are off, because a resumed session would be accepted even if its CA is no longer trusted. */
     private static final String TICKETS = "jdk.tls.server.newSessionTicketCount";
@@ -42,9 +41,10 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
      * Reads the files for the first time.
      *
      * @param directory with ca.crt, tls.crt and tls.key; without it there is no TLS
+     * @param host where the other nodes call this one, if that is known
      * @throws InvalidSetupException if they are invalid, or others can read the key
      */
-    public static NodeTls of(Optional<Path> directory) {
+    public static NodeTls of(Optional<Path> directory, Optional<String> host) {
         if (directory.isEmpty()) {
             return PLAIN;
         }
@@ -52,8 +52,7 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
         System.setProperty(TICKETS, "0");
         TlsFiles files = TlsFiles.in(directory.get());
         try {
-            ReloadingTls reloading = ReloadingTls.of(
-                    files, e -> LOG.warn("gm.tls-dir: {}; the previous certificates stay in use", e.getMessage()));
+            NodeCertificates reloading = new NodeCertificates(files, host, InstantSource.system());
             KeyFilePermissions.check(files.key().orElseThrow());
             // fails before any port is open
             var _ = CipherSuites.ofServer(reloading.sslContext());
@@ -69,7 +68,15 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
 
     /** Checks the files if a check is due, so that a mismatched set is reported even without connections. */
     public void refresh() {
-        reloading.ifPresent(ReloadingTls::expiry);
+        reloading.ifPresent(NodeCertificates::refresh);
+    }
+
+    /** Returns what is wrong with the certificates and the ciphers. Does not block. */
+    public List<String> warnings() {
+        return reloading
+                .map(certificates -> Stream.concat(certificates.warnings().stream(), CipherSuites.warnings().stream())
+                        .toList())
+                .orElse(List.of());
     }
 
     /** Configures the client port, where a certificate is optional and identifies the caller. */
@@ -86,7 +93,7 @@ public record NodeTls(Optional<ReloadingTls> reloading) {
         if (reloading.isEmpty()) {
             return;
         }
-        ReloadingTls tls = reloading.get();
+        NodeCertificates tls = reloading.get();
         CipherSuites.ofServer(tls.sslContext()).forEach(options::addEnabledCipherSuite);
         options.setSsl(true)
                 // otherwise each record gets a new buffer

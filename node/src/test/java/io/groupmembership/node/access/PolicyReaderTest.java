@@ -83,11 +83,46 @@ class PolicyReaderTest {
         policy.refresh();
         assertThat(policy.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
         assertThat(mistake).hasContent("the file is not valid YAML at line 1");
+        assertThat(policy.warnings())
+                .singleElement()
+                .asString()
+                .endsWith("in force: the file is not valid YAML at line 1");
 
         Files.writeString(file, "rules: []");
         policy.refresh();
+        assertThat(policy.warnings()).isEmpty();
         assertThat(mistake).doesNotExist();
         assertThat(policy.authenticate("secret").join()).isInstanceOf(Authentication.Refused.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "[shop]|[&prod production, *prod]|a YAML alias, which is read as the name 'prod'",
+                "[shop]|['shop-*']|'shop-*', but patterns are not supported",
+                "[shop]|[Shop]|the namespace 'Shop', which can't exist",
+                "[shop]|['shop, bank']|the namespace 'shop, bank', which can't exist",
+                "{groups: [deployers]|{users: ['ci-*']|'ci-*', but patterns are not supported"
+            })
+    void aNameThatDoesNotMeanWhatItSeemsToIsLoadedWithAWarning(String good, String doubtful, String words)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY.replace(good, doubtful));
+        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
+
+        assertThat(policy.warnings()).singleElement().asString().startsWith("line 4 of gm.policy-file has " + words);
+
+        Files.writeString(file, POLICY.replace("[shop]", "[shop, '', '*', 2024], users: ['*.example.org']"));
+        policy.refresh();
+        assertThat(policy.warnings()).isEmpty();
+    }
+
+    @Test
+    void anAliasOfAListIsNamedAsSuch() {
+        assertThatExceptionOfType(PolicyException.class)
+                .isThrownBy(() -> PolicyReader.read("rules: [{users: &all ['*'], verbs: *all}]"))
+                .withMessageStartingWith("rules[0].verbs (line 1) is a YAML alias");
     }
 
     @Test
@@ -99,6 +134,7 @@ class PolicyReaderTest {
         Files.writeString(file, POLICY, StandardCharsets.UTF_16);
         PolicyFileAuthority restarted = new PolicyFileAuthority(file, lastGood);
         assertThat(restarted.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
+        assertThat(restarted.warnings()).singleElement().asString().contains("can't be loaded");
 
         Files.writeString(file, "rules: []");
         restarted.refresh();

@@ -49,7 +49,7 @@ class BootstrapServerOverTlsTest {
         // given
         int admin = FreePorts.next();
         int clients = FreePorts.next();
-        NodeTls tls = NodeTls.of(Optional.of(write("node", TestCertificates.node(ca))));
+        NodeTls tls = NodeTls.of(Optional.of(write("node", TestCertificates.node(ca))), Optional.empty());
         Path data = directory.resolve("data");
         VolumeMetadata volume = VolumeMetadata.open(data, "demo-0");
         CompletableFuture<VolumeMetadata> formed = CompletableFuture.supplyAsync(() -> BootstrapServer.awaitFormation(

@@ -22,7 +22,7 @@ public class InMemoryIdentity {
     @Produces
     @Singleton
     NodeTls tls(NodeSettings settings) {
-        return NodeTls.of(settings.tlsDir());
+        return NodeTls.of(settings.tlsDir(), Optional.empty());
     }
 
     /** That of a node, not of the tests' process. */

@@ -124,10 +124,12 @@ class ReloadingSecretsTest {
 
         secrets.refresh();
         assertThat(ids(secrets)).containsExactly(1);
+        assertThat(secrets.warning().orElseThrow()).contains("can't be reloaded");
 
         write(ONE + TWO);
         secrets.refresh();
         assertThat(ids(secrets)).containsExactly(1, 2);
+        assertThat(secrets.warning()).isEmpty();
     }
 
     @Test

@@ -9,16 +9,17 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.kv.KvEntry;
+import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.node.tls.TestCertificates;
 import io.groupmembership.node.tls.TlsProbe;
 import io.groupmembership.protocol.cluster.ClusterFile;
-import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,8 @@ class RaftOverTlsTest {
     private TestCluster cluster() throws IOException {
         return new TestCluster(directory, NODE_IDS.size(), nodeId -> {
             try {
-                return Optional.of(ReloadingTls.of(TlsFiles.in(files(nodeId))));
+                return Optional.of(new NodeCertificates(
+                        TlsFiles.in(files(nodeId)), Optional.of("127.0.0.1"), InstantSource.system()));
             } catch (TlsException e) {
                 throw new IllegalStateException(e);
             }

@@ -9,9 +9,9 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.configuration.RaftAdministrator;
+import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
-import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ public final class TestCluster implements AutoCloseable {
     private final Duration electionTimeout;
     private final Duration requestTimeout;
     private final ClusterFile cluster;
-    private final Function<String, Optional<ReloadingTls>> tls;
+    private final Function<String, Optional<NodeCertificates>> tls;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
     private final List<String> exits = new CopyOnWriteArrayList<>();
 
@@ -64,7 +64,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** @param tls what a node talks over, by its id; empty: plain text */
-    TestCluster(Path directory, int size, Function<String, Optional<ReloadingTls>> tls) throws IOException {
+    TestCluster(Path directory, int size, Function<String, Optional<NodeCertificates>> tls) throws IOException {
         this(directory, size, LONG_ELECTION_TIMEOUT, LONG_REQUEST_TIMEOUT, tls);
     }
 
@@ -73,7 +73,7 @@ public final class TestCluster implements AutoCloseable {
             int size,
             Duration electionTimeout,
             Duration requestTimeout,
-            Function<String, Optional<ReloadingTls>> tls)
+            Function<String, Optional<NodeCertificates>> tls)
             throws IOException {
         this.tls = tls;
         this.directory = directory;

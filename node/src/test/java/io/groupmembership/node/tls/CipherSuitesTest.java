@@ -21,4 +21,16 @@ class CipherSuitesTest {
                 .isInstanceOf(InvalidSetupException.class)
                 .hasMessageStartingWith("jdk.tls.server.cipherSuites");
     }
+
+    @Test
+    void aSuiteThatJavaIgnoresGetsAWarning() {
+        assertThat(CipherSuites.warning("setting", "TLS_AES_256_GCM_SHA348").orElseThrow())
+                .contains("names TLS_AES_256_GCM_SHA348", "restricts nothing");
+        assertThat(CipherSuites.warning("setting", "TLS_AES_256_GCM_SHA384, CHACHA20")
+                        .orElseThrow())
+                .contains("names CHACHA20,")
+                .doesNotContain("restricts nothing");
+        assertThat(CipherSuites.warning("setting", "\"TLS_AES_256_GCM_SHA384, " + OLDER_SUITE + "\""))
+                .isEmpty();
+    }
 }

@@ -28,12 +28,12 @@ class NodeTlsTest {
 
     @Test
     void withoutADirectoryThereIsNoTls() {
-        assertThat(NodeTls.of(Optional.empty()).isOn()).isFalse();
+        assertThat(NodeTls.of(Optional.empty(), Optional.empty()).isOn()).isFalse();
     }
 
     @Test
     void withADirectoryTlsIsOn() {
-        assertThat(NodeTls.of(Optional.of(directory)).isOn()).isTrue();
+        assertThat(NodeTls.of(Optional.of(directory), Optional.empty()).isOn()).isTrue();
     }
 
     @Test
@@ -62,11 +62,11 @@ class NodeTlsTest {
         }
 
         // when and then
-        assertThat(NodeTls.of(Optional.of(directory)).isOn()).isTrue();
+        assertThat(NodeTls.of(Optional.of(directory), Optional.empty()).isOn()).isTrue();
     }
 
     private void assertRefused(String words) {
-        assertThatThrownBy(() -> NodeTls.of(Optional.of(directory)))
+        assertThatThrownBy(() -> NodeTls.of(Optional.of(directory), Optional.empty()))
                 .isInstanceOf(InvalidSetupException.class)
                 .hasMessageStartingWith("gm.tls-dir: ")
                 .hasMessageContaining(words);

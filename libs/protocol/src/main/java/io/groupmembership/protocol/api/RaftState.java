@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits how full the cluster is, measured every two seconds; null from a node of an older version, and while
  *     the node has no Raft server
  * @param awaitedPeers how many peers the cluster must have before this node serves clients; null once it has had them
- * @param warnings names that DNS does not resolve, a blocked log, a token that Kubernetes refuses, settings that have no effect, and files that others can read; null if there are none
+ * @param warnings names that DNS does not resolve, a blocked log, a token that Kubernetes refuses, settings that have no effect or do harm, files that can't be reloaded or have mistakes, and files that others can read; null if there are none
  * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
  *     unformed node reports that of the cluster that it would found from a backup, or 0
  */

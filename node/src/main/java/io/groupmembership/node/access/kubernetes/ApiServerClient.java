@@ -61,7 +61,7 @@ final class ApiServerClient {
     private final AtomicLong failures = new AtomicLong();
     private final Reachability reachability = new Reachability();
     private volatile Connection connection;
-    private String problem = "";
+    private volatile Optional<String> warning = Optional.empty();
 
     /** @throws PolicyException if the credentials can't be read */
     ApiServerClient(URI base, Path credentials, ApiServerTimeout timeout) {
@@ -99,17 +99,20 @@ final class ApiServerClient {
                 // the old client closes after its last call
                 connection = new Connection(now, sameTrust ? before.client : client(now.sslContext()));
             }
-            problem = "";
+            warning = Optional.empty();
         } catch (IOException e) {
-            String now = e.toString();
-            if (!now.equals(problem)) {
-                LOG.warn(
-                        "gm.kubernetes-credentials {} can't be reloaded, and the previous ones stay in use: {}",
-                        credentials,
-                        now);
-                problem = now;
+            Optional<String> now = Optional.of("gm.kubernetes-credentials " + credentials
+                    + " can't be reloaded, and the previous ones stay in use: " + e);
+            if (!now.equals(warning)) {
+                now.ifPresent(LOG::warn);
+                warning = now;
             }
         }
+    }
+
+    /** Says why the last reload failed. */
+    Optional<String> warning() {
+        return warning;
     }
 
     /**

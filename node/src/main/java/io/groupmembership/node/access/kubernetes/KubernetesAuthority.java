@@ -13,6 +13,7 @@ import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -112,8 +113,8 @@ public final class KubernetesAuthority implements AccessAuthority {
     }
 
     @Override
-    public Optional<String> warning() {
-        return server.refusesToken() ? Optional.of(RaftState.TOKEN_REFUSED) : Optional.empty();
+    public List<String> warnings() {
+        return server.refusesToken() ? List.of(RaftState.TOKEN_REFUSED) : List.of();
     }
 
     @Override

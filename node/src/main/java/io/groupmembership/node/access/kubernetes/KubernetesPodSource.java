@@ -114,6 +114,11 @@ public final class KubernetesPodSource implements PodSource {
         server.refresh();
     }
 
+    @Override
+    public Optional<String> warning() {
+        return server.warning();
+    }
+
     public long calls() {
         return server.calls();
     }

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -209,6 +210,31 @@ class MistakesIT {
         Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
         await().atMost(Nodes.TIMEOUT).until(() -> gm("check").out().contains("chmod o-rx " + data()));
         System.out.println(gm("check"));
+    }
+
+    @Test
+    void aDoubtfulSettingAndAFailedReloadShowInTheLogTheCheckAndTheMetricUntilTheyAreMended() throws Exception {
+        Path secrets = directory.resolve("secrets");
+        String valid = "1 " + Base64.getEncoder().encodeToString(new byte[32]) + "\n";
+        Files.writeString(secrets, valid);
+        Node node = startFormed(Map.of("GM_REQUEST_TIMEOUT", "5", "GM_SECRETS_FILE", secrets.toString()));
+        String[] mistakes = {"gm.request-timeout=5 has no unit", "gm.secrets-file " + secrets + " can't be reloaded"};
+
+        Files.writeString(secrets, "1 typo");
+
+        node.output().await(mistakes);
+        awaitWarnings(2);
+        assertThat(gm("check").out()).contains(mistakes);
+
+        Files.writeString(secrets, valid);
+
+        awaitWarnings(1);
+        assertThat(gm("check").out()).doesNotContain("gm.secrets-file");
+    }
+
+    private void awaitWarnings(int count) {
+        await().atMost(Nodes.TIMEOUT)
+                .until(() -> api.get("/q/metrics").text().contains("\ngm_node_warnings " + count + ".0\n"));
     }
 
     @Test

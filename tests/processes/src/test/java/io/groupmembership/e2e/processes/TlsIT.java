@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.certificates.CertificateRequest;
+import io.groupmembership.certificates.CertificateUsage;
 import io.groupmembership.cli.certs.CertificateDirectory;
 import io.groupmembership.cli.local.ClusterDirectory;
 import io.groupmembership.e2e.client.StartedResources;
@@ -28,6 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,45 @@ class TlsIT {
         assertThat(GmRun.of(own, Map.of(), check).out())
                 .contains("warning  the certificate of " + cluster.url("node-1") + " expires at", "gm certs renew")
                 .containsOnlyOnce("your certificate expires at");
+        cluster.end();
+    }
+
+    @Test
+    void aRenewalOnlyForServersIsReportedAndTheNodesStillAcceptEachOther(@TempDir Path own) throws Exception {
+        CertificateDirectory set = new ClusterDirectory(own).tls().certificates();
+        ProcessCluster cluster = ProcessCluster.create(own);
+        set.create("first", LIFE, Instant.now());
+        issue(set, "admin", CertificateRequest.ADMINISTRATORS);
+        cluster.startAll();
+        Map<String, String> admin = Map.of(
+                "GM_SERVER", cluster.urls(),
+                "GM_CA", set.bundleFile().toString(),
+                "GM_CERTIFICATE", set.certificateFile("admin").toString(),
+                "GM_KEY", set.keyFile("admin").toString());
+
+        for (String nodeId : List.of("node-1", "node-2")) {
+            CertificateRequest ofWebServer = new CertificateRequest(
+                    nodeId,
+                    List.of(CertificateRequest.NODES),
+                    List.of("localhost"),
+                    List.of("127.0.0.1"),
+                    Set.of(CertificateUsage.SERVER),
+                    LIFE);
+            set.issue(nodeId, ofWebServer, true, Instant.now());
+        }
+
+        String warning =
+                "the other nodes would refuse the certificate in gm.tls-dir, because it lacks the usage clientAuth";
+        await().atMost(ProcessCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(GmRun.of(own, admin, "check").out())
+                        .contains("node-1: " + warning, "node-2: " + warning));
+        assertThat(cluster.log("node-1")).content().contains(warning);
+
+        // the remaining majority needs new connections to node-3, and from it
+        cluster.kill("node-1", "node-3");
+        cluster.start("node-3");
+        await().atMost(ProcessCluster.TIMEOUT)
+                .until(() -> GmRun.of(own, admin, "kv", "put", "after", "1").status() == 0);
         cluster.end();
     }
 

@@ -1,0 +1,63 @@
+package io.groupmembership.node;
+
+import io.groupmembership.membership.GroupPolicy;
+import io.groupmembership.protocol.HostPort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
+
+/**
+ * Finds settings that are valid, but probably not what their author meant. They are only warnings, because earlier
+ * releases ran with them. Each text ends with a colon and what to do.
+ */
+final class SettingWarnings {
+    private static final List<String> DURATIONS =
+            List.of("gm.election-timeout", "gm.node-timeout", "gm.request-timeout", "gm.secrets-grace", "gm.tick");
+    private static final Duration DEFAULT_LEASE = Duration.ofMillis(GroupPolicy.DEFAULT.leaseMillis());
+    private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofMinutes(1);
+
+    private SettingWarnings() {}
+
+    /** @param written has the settings as they were written */
+    static List<String> of(NodeSettings settings, Config written) {
+        List<String> warnings = new ArrayList<>();
+        for (String name : DURATIONS) {
+            written.getOptionalValue(name, String.class)
+                    .map(String::strip)
+                    .filter(value -> value.matches("\\+?0*[1-9][0-9]*"))
+                    .ifPresent(value -> warnings.add(name + "=" + value + " has no unit, so it means " + value
+                            + " seconds: write " + value + "ms or " + value + "s"));
+        }
+        if (settings.electionTimeout().compareTo(DEFAULT_LEASE) >= 0) {
+            warnings.add(outlastsLeases("gm.election-timeout", settings.electionTimeout(), "the Raft leader", "500ms"));
+        }
+        if (settings.nodeTimeout().compareTo(DEFAULT_LEASE) >= 0) {
+            warnings.add(outlastsLeases("gm.node-timeout", settings.nodeTimeout(), "a node", "2s"));
+        }
+        if (settings.requestTimeout().compareTo(MAX_REQUEST_TIMEOUT) > 0) {
+            warnings.add("gm.request-timeout is " + settings.requestTimeout().toSeconds()
+                    + " s, so clients wait that long for a node without a majority: lower it; the default is 5s");
+        }
+        return warnings;
+    }
+
+    private static String outlastsLeases(String name, Duration value, String who, String defaultValue) {
+        return name + " is " + value.toSeconds() + " s, so if " + who + " dies, members with the default lease of "
+                + DEFAULT_LEASE.toSeconds() + " s can be fenced: lower it; the default is " + defaultValue;
+    }
+
+    /** Checks the host at which others reach this node, from gm.host or the cluster file. */
+    static Optional<String> ofHost(String host) {
+        try {
+            // a name may end with a dot, and an IPv6 address may have a zone
+            var _ = HostPort.parse(new HostPort(host.replaceFirst("(\\.|%\\w+)$", ""), 1).toString());
+            return Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.of(
+                    "others can't reach this node at the host '" + host + "': set gm.host, or the host in the"
+                            + " cluster file, to its DNS name or IP address, without a scheme, a port or brackets");
+        }
+    }
+}
