@@ -8,7 +8,8 @@ const HOUR_MILLIS = 3600 * 1000;
 
 /**
  * @typedef {{ memberId: string, address: string, incarnation: number, monitor: string, hasAgent: boolean,
- *   drained?: boolean, ready?: boolean, leadOrder?: number, standby?: boolean, metadata: Record<string, string> }} Member
+ *   drained?: boolean, ready?: boolean, leadOrder?: number, standby?: boolean, fit?: boolean,
+ *   metadata: Record<string, string> }} Member
  *
  * @typedef {{ key: string, namespace: string, group: string, view: number, leader: string | null, size: number,
  *   members: Map<number, Member>, leadView: number }} Group members by incarnation, in join order; the lead has not

@@ -35,7 +35,8 @@ import io.groupmembership.sidecar.member.MemberPaths;
 import io.groupmembership.sidecar.member.PodPromiseStore;
 import io.groupmembership.sidecar.member.PromiseFile;
 import io.groupmembership.sidecar.member.WorkerThread;
-import io.groupmembership.sidecar.rules.health.HealthCheckScheduler;
+import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.health.ScheduledCheck;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease.PromiseRecord;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
@@ -51,6 +52,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Creates the parts of a member's agent, according to its options. */
 record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, LockedAgentState state) {
@@ -85,9 +88,8 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
      */
     Optional<String> prepare() {
         boolean startsProcesses = options.hasCommand()
-                || options.check()
-                        .filter(check -> check.target() instanceof CheckOptions.Target.Command)
-                        .isPresent();
+                || Stream.concat(options.check().stream(), options.standbyCheck().stream())
+                        .anyMatch(check -> check.target() instanceof CheckOptions.Target.Command);
         Optional<String> unable = startsProcesses ? ChildProcesses.prepare() : Optional.empty();
         if (unable.isPresent()) {
             return unable;
@@ -184,16 +186,25 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         return spec;
     }
 
-    /** Starts the check, if there is one, on a thread of its own, so that heartbeats never wait for it. */
     Optional<WorkerThread> startHealthCheck() throws TlsException {
-        if (options.check().isEmpty()) {
+        return startCheck("check", options.check(), AgentState::healthCheck);
+    }
+
+    Optional<WorkerThread> startStandbyCheck() throws TlsException {
+        return startCheck("standby check", options.standbyCheck(), AgentState::standbyCheck);
+    }
+
+    /** Starts a check, if it is set, on a thread of its own, so that heartbeats never wait for it. */
+    private Optional<WorkerThread> startCheck(
+            String name, Optional<CheckOptions> given, Function<AgentState, ScheduledCheck> rules) throws TlsException {
+        if (given.isEmpty()) {
             return Optional.empty();
         }
-        CheckOptions check = options.check().get();
+        CheckOptions check = given.get();
         Probe probe = Probe.of(check.target(), environment(), errors);
-        return Optional.of(new WorkerThread("check", () -> {
-            HealthCheckScheduler due =
-                    state.await(agent -> Optional.of(agent.healthCheck()).filter(HealthCheckScheduler::startIfDue));
+        return Optional.of(new WorkerThread(name, () -> {
+            ScheduledCheck due =
+                    state.await(agent -> Optional.of(rules.apply(agent)).filter(ScheduledCheck::startIfDue));
             Optional<String> failure = probe.failure(check.timeout());
             state.update(_ -> due.onResult(failure));
         }));

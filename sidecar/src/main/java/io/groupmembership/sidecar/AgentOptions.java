@@ -37,6 +37,7 @@ record AgentOptions(
         Optional<WhileLeaderOptions> whileLeader,
         Shards shards,
         Optional<CheckOptions> check,
+        Optional<CheckOptions> standbyCheck,
         StopMethod stop,
         PodOptions pod,
         List<String> command)

@@ -71,6 +71,9 @@ final class Flags {
                                         lead, with GM_FENCING_TOKEN. End all its
                                         processes before another member leads, and
                                         stand by again
+          --standby-check URL|COMMAND   get the lead only while this passes, as for a  GM_STANDBY_CHECK
+                                        replica that must have synced. It is like
+                                        --check, but runs while the COMMAND does not
           --or-skip                     for cron: run the COMMAND once if this member
                                         leads at once, otherwise exit with 75
           --hold DURATION               with --or-skip: keep the lead at least this

@@ -137,12 +137,14 @@ public final class Main {
         Optional<LocalApi> localApi = Optional.empty();
         Optional<ProbeApi> probeApi = Optional.empty();
         Optional<WorkerThread> checker = Optional.empty();
+        Optional<WorkerThread> standbyChecker = Optional.empty();
         Optional<ForwardedProbes> forwarded = Optional.empty();
         Optional<WorkerThread> trial = factory.startTrialPoller();
         Optional<WorkerThread> certificateWarning = factory.startCertificateWarning();
         Optional<PodPromiseStore> promises = factory.recordPodPromises();
         try {
             checker = factory.startHealthCheck();
+            standbyChecker = factory.startStandbyCheck();
             localApi = factory.startLocalApi();
             probeApi = factory.startProbeApi();
             forwarded = factory.startForwardedProbes();
@@ -156,6 +158,7 @@ public final class Main {
             return ExitCode.REFUSED;
         } finally {
             checker.ifPresent(WorkerThread::closeAndWait);
+            standbyChecker.ifPresent(WorkerThread::closeAndWait);
             localApi.ifPresent(LocalApi::close);
             probeApi.ifPresent(ProbeApi::close);
             forwarded.ifPresent(ForwardedProbes::close);

@@ -199,6 +199,7 @@ final class OptionsReader {
                 whileLeader(mode.get()),
                 new Shards(perShard(mode.get()), isSet("--move-failing"), maxShards()),
                 applicationCheck(mode.get()),
+                new SupervisionOptionsReader(this).standbyCheck(),
                 new SupervisionOptionsReader(this)
                         .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
                 command.isEmpty() && isSet("--while-leader") ? PodOptions.read(environment) : PodOptions.NONE,

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the options that belong to {@code --while-leader}, {@code --per-shard} and {@code --check}. */
 record SupervisionOptionsReader(OptionsReader given) {
@@ -91,16 +92,39 @@ record SupervisionOptionsReader(OptionsReader given) {
     }
 
     Optional<CheckOptions> check() throws UsageException {
-        String text = given.value("--check");
+        Optional<CheckOptions> check = check("--check");
+        if (check.isEmpty()) {
+            refuseWithout("--check", "--check-failures", "--check-start");
+        }
+        List<Target> targets = Stream.concat(check.stream(), standbyCheck().stream())
+                .map(CheckOptions::target)
+                .toList();
+        if (targets.isEmpty()) {
+            refuseWithout("--check", "--check-ca", "--check-host", "--check-interval", "--check-timeout");
+        }
+        if (targets.stream().noneMatch(target -> target instanceof Target.Http http && http.tls())) {
+            refuseWithout("an https:// check", "--check-ca");
+        }
+        if (targets.stream().noneMatch(Target.Http.class::isInstance)) {
+            refuseWithout("an http:// or https:// check", "--check-host");
+        }
+        return check;
+    }
+
+    Optional<CheckOptions> standbyCheck() throws UsageException {
+        if (!given.isSet("--while-leader")) {
+            refuseWithout("--while-leader", "--standby-check");
+        }
+        Optional<CheckOptions> check = check("--standby-check");
+        if (check.isPresent() && given.isSet("--or-skip")) {
+            throw new UsageException("--standby-check: can't be combined with --or-skip, which never stands by");
+        }
+        return check;
+    }
+
+    private Optional<CheckOptions> check(String flag) throws UsageException {
+        String text = given.value(flag);
         if (text == null) {
-            refuseWithout(
-                    "--check",
-                    "--check-ca",
-                    "--check-host",
-                    "--check-interval",
-                    "--check-timeout",
-                    "--check-failures",
-                    "--check-start");
             return Optional.empty();
         }
         Duration interval = duration("--check-interval", Duration.ofSeconds(1));
@@ -108,47 +132,41 @@ record SupervisionOptionsReader(OptionsReader given) {
             throw new UsageException("--check-interval: must be at least " + MIN_INTERVAL.toMillis() + "ms");
         }
         return Optional.of(new CheckOptions(
-                target(text.strip()),
+                target(flag, text.strip()),
                 interval,
                 duration("--check-timeout", Duration.ofSeconds(2)),
                 failures(),
                 duration("--check-start", Duration.ofSeconds(30))));
     }
 
-    private Target target(String text) throws UsageException {
+    private Target target(String flag, String text) throws UsageException {
         Matcher url = URL.matcher(text);
         String scheme = url.matches() ? url.group(1).toLowerCase(Locale.ROOT) : "";
-        if (!scheme.equals("https")) {
-            refuseWithout("an https:// check", "--check-ca");
-        }
-        if (!scheme.startsWith("http")) {
-            refuseWithout("an http:// or https:// check", "--check-host");
-        }
         return switch (scheme) {
-            case "http", "https" -> http(scheme.equals("https"), url.group(2), url.group(3));
+            case "http", "https" -> http(flag, scheme.equals("https"), url.group(2), url.group(3));
             case "tcp" -> {
                 if (!List.of("", "/").contains(url.group(3))) {
-                    throw new UsageException("--check: tcp:// must end after the port");
+                    throw new UsageException(flag + ": tcp:// must end after the port");
                 }
-                yield new Target.Tcp(given.hostPort("--check", url.group(2)));
+                yield new Target.Tcp(given.hostPort(flag, url.group(2)));
             }
             case "" -> {
                 if (text.isEmpty() || text.matches("[\\w.\\[\\]:-]*:\\d+(/\\S*)?")) {
-                    throw new UsageException("--check: must be a command, or begin with http://, https:// or tcp://");
+                    throw new UsageException(flag + ": must be a command, or begin with http://, https:// or tcp://");
                 }
                 yield new Target.Command(text);
             }
             default ->
-                throw new UsageException("--check: must begin with http://, https:// or tcp://, not " + scheme + "://");
+                throw new UsageException(flag + ": must begin with http://, https:// or tcp://, not " + scheme + "://");
         };
     }
 
-    private Target http(boolean tls, String place, String rest) throws UsageException {
+    private Target http(String flag, boolean tls, String place, String rest) throws UsageException {
         if (!rest.matches("[!-~&&[^#]]{0,2000}")) {
-            throw new UsageException("--check: must have a path of printable ASCII; percent-encode other characters");
+            throw new UsageException(flag + ": must have a path of printable ASCII; percent-encode other characters");
         }
         boolean hasPort = place.lastIndexOf(':') > place.lastIndexOf(']');
-        HostPort server = given.hostPort("--check", hasPort ? place : place + (tls ? ":443" : ":80"));
+        HostPort server = given.hostPort(flag, hasPort ? place : place + (tls ? ":443" : ":80"));
         Optional<String> hostName = Optional.ofNullable(given.value("--check-host"));
         if (!hostName.orElse("any").matches("[A-Za-z0-9][A-Za-z0-9._-]{0,252}")) {
             throw new UsageException("--check-host: must be a host name, without a port");

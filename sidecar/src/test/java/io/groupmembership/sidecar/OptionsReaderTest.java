@@ -112,6 +112,7 @@ class OptionsReaderTest {
                         java.util.Optional.empty(),
                         new AgentOptions.Shards(java.util.Optional.empty(), false, Limits.SHARDS),
                         java.util.Optional.empty(),
+                        java.util.Optional.empty(),
                         StopMethod.DEFAULT,
                         PodOptions.NONE,
                         List.of("./server", "--group", "other")));

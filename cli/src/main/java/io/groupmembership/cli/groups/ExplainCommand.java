@@ -93,7 +93,7 @@ public final class ExplainCommand extends GroupCommand {
         invocation.print(member + " is in " + name + ": incarnation " + in.incarnation() + ", monitor " + in.monitor()
                 + ", " + state.words()
                 + silent.map(ExplainCommand::missedHeartbeats).orElse(""));
-        if (member.equals(view.leader()) || state == MemberState.STANDING_BY) {
+        if (member.equals(view.leader()) || state == MemberState.STANDING_BY || Boolean.FALSE.equals(in.fit())) {
             leadProblem.map(ProblemReport::line).ifPresent(invocation::printErr);
         }
     }

@@ -1,7 +1,10 @@
 package io.groupmembership.membership;
 
 import io.groupmembership.membership.kv.KvCondition;
+import io.groupmembership.protocol.HeartbeatMode;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -32,10 +35,12 @@ public enum FormatLevel {
      * Namespaces have limits, and can be deleted. The state records who led, what each change did, how commands ended,
      * and which shards fail. The lead can be moved, drains can last, and groups can outlast outages.
      */
-    LEVEL_8(8, 9);
+    LEVEL_8(8, 9),
+    /** A standby can have a check of its own. */
+    LEVEL_9(9, 10);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = LEVEL_8;
+    public static final FormatLevel LATEST = LEVEL_9;
 
     /** No client can name this group, so it never exists. */
     private static final GroupKey NO_GROUP = new GroupKey("_", "_");
@@ -51,6 +56,9 @@ public enum FormatLevel {
     /** Returns the lowest level whose nodes can read this command. */
     public static FormatLevel of(Command command) {
         return switch (command) {
+            case Command.Join join
+            when join.joiners().stream().anyMatch(joiner -> joiner.spec().hasStandbyCheck()) -> LEVEL_9;
+            case Command.Rejoin rejoin when rejoin.probed().hasStandbyCheck() -> LEVEL_9;
             case Command.Amend amend when amend.keepsDrain() -> LEVEL_8;
             case Command.Amend amend when has(amend, Command.Amendment.SurvivesRejoin.class) -> LEVEL_4;
             case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? LEVEL_3 : LEVEL_2;
@@ -107,6 +115,11 @@ public enum FormatLevel {
             case LEVEL_6 -> new Command.RevokeSuspected(List.of());
             case LEVEL_7 -> new Command.MoveShards(NO_GROUP, List.of());
             case LEVEL_8 -> new Command.MoveSeats(List.of());
+            case LEVEL_9 ->
+                new Command.Rejoin(
+                        NO_GROUP,
+                        MemberSpec.of("_", "_:1", HeartbeatMode.TCP, "_:1", Optional.empty(), Map.of())
+                                .withStandbyCheck());
         };
     }
 

@@ -61,6 +61,13 @@ public record Member(
         return new Member(spec, incarnation, assignmentEpoch, monitorSlot, leading);
     }
 
+    /** Returns whether it is a standby that is out of line, and has not passed its own check since. */
+    public boolean isUnfit() {
+        return spec.hasStandbyCheck()
+                && leadOrder() == LeadEligibility.NEVER
+                && !eligibility().drained();
+    }
+
     public boolean hasSeats() {
         return !seats.isEmpty();
     }

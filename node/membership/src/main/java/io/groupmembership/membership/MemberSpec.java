@@ -23,7 +23,8 @@ import java.util.UUID;
  *
  * <pre>
  * mode (1 byte), flags (1 byte): 1 with an instance, 2 if it may lead only once it is ready, 4 for a standby,
- * 8 for a pod without an agent, 16 if its command runs only while it leads, 32 if it joins drained;
+ * 8 for a pod without an agent, 16 if its command runs only while it leads, 32 if it joins drained,
+ * 64 for a standby with a check of its own;
  * the instance (16 bytes), memberId, address, heartbeatAddress (empty if it is the address),
  * metadata: count, then key and value each
  * </pre>
@@ -43,6 +44,7 @@ public final class MemberSpec {
     private static final int POD_WITHOUT_AGENT = 8;
     private static final int WHILE_LEADER = 16;
     private static final int JOINS_DRAINED = 32;
+    private static final int STANDBY_CHECK = 64;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] packed;
@@ -133,6 +135,18 @@ public final class MemberSpec {
         return (packed[1] & JOINS_DRAINED) != 0;
     }
 
+    /**
+     * Returns the same member as a standby with a check of its own. It joins without a place in line, and its agent
+     * keeps one only while that check passes. Needs {@link FormatLevel#LEVEL_9}.
+     */
+    public MemberSpec withStandbyCheck() {
+        return withFlags(WHILE_LEADER | STANDBY_CHECK);
+    }
+
+    public boolean hasStandbyCheck() {
+        return (packed[1] & STANDBY_CHECK) != 0;
+    }
+
     private MemberSpec withFlags(int flags) {
         byte[] changed = packed.clone();
         changed[1] |= (byte) flags;
@@ -177,7 +191,8 @@ public final class MemberSpec {
                             | STANDS_BY
                             | POD_WITHOUT_AGENT
                             | WHILE_LEADER
-                            | JOINS_DRAINED)) {
+                            | JOINS_DRAINED
+                            | STANDBY_CHECK)) {
                 throw new CorruptDataException("unknown flags: " + flags);
             }
             if ((flags & HAS_INSTANCE) != 0) {

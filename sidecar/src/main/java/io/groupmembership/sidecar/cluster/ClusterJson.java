@@ -75,6 +75,7 @@ public final class ClusterJson {
             writeBoolean(json, "keep", request.keep());
             writeBoolean(json, "ready", request.ready());
             writeBoolean(json, "standby", request.standby());
+            writeBoolean(json, "fit", request.fit());
         });
     }
 

@@ -130,7 +130,8 @@ final class JoinCalls {
                 metadata(epochSeconds),
                 addresses.keep() ? true : null,
                 role == Candidacy.Role.LEADS_WHEN_READY ? false : null,
-                role == Candidacy.Role.STANDS_BY ? true : null));
+                role == Candidacy.Role.STANDS_BY ? true : null,
+                state.settings().standbyCheck().isPresent() ? false : null));
         return NodeRequest.write("POST", paths.join(), join.key(), body);
     }
 

@@ -782,6 +782,6 @@ class LifecycleLoopTest {
         awaitMember(17);
         assertThat(node.seen("POST").stream().map(LifecycleLoopTest::instanceOf).distinct())
                 .hasSize(1);
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("--check requires that all nodes are upgraded");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("check requires that all nodes are upgraded");
     }
 }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param keep only without an agent: whether the member rejoins when it answers again after a removal, until it leaves
  * @param ready false: it joins as not ready, and can't lead until it is reported ready
  * @param standby only with {@code udp}: it joins as not ready, but may lead all the same
+ * @param fit only with {@code udp}. false: it is a standby with a check of its own, and has no place in line until it
+ *     asks for the lead. Needs format level 9
  */
 public record JoinRequest(
         @Nullable String memberId,
@@ -30,7 +32,23 @@ public record JoinRequest(
         @Nullable Map<String, @Nullable String> metadata,
         @Nullable Boolean keep,
         @Nullable Boolean ready,
-        @Nullable Boolean standby) {
+        @Nullable Boolean standby,
+        @Nullable Boolean fit) {
+    /** For a member without a standby check. */
+    public JoinRequest(
+            @Nullable String memberId,
+            @Nullable String address,
+            @Nullable String heartbeat,
+            @Nullable String heartbeatAddress,
+            @Nullable String instance,
+            @Nullable Long replaces,
+            @Nullable Map<String, @Nullable String> metadata,
+            @Nullable Boolean keep,
+            @Nullable Boolean ready,
+            @Nullable Boolean standby) {
+        this(memberId, address, heartbeat, heartbeatAddress, instance, replaces, metadata, keep, ready, standby, null);
+    }
+
     /** For a member that is ready at once. */
     public JoinRequest(
             @Nullable String memberId,

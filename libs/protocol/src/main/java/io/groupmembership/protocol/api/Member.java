@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param leadOrder the member with the smallest value leads; the incarnation if absent; 0: it can't lead
  * @param standby true if its command runs only while it leads; otherwise absent
  * @param hasAddress false if it gave no address, so that {@code address} is that of its agent; otherwise absent
+ * @param fit false if it is a standby that can't lead until it passes its own check; otherwise absent
  */
 public record Member(
         String memberId,
@@ -29,10 +30,41 @@ public record Member(
         @Nullable Long leadOrder,
         @Nullable Boolean standby,
         @Nullable Boolean hasAddress,
+        @Nullable Boolean fit,
         Map<String, String> metadata) {
     public Member {
         // older nodes send only the old name
         hasAgent = fenced;
+    }
+
+    /** A member without a standby check. */
+    public Member(
+            String memberId,
+            String address,
+            long incarnation,
+            String monitor,
+            boolean hasAgent,
+            boolean fenced,
+            @Nullable Boolean drained,
+            @Nullable Boolean ready,
+            @Nullable Long leadOrder,
+            @Nullable Boolean standby,
+            @Nullable Boolean hasAddress,
+            Map<String, String> metadata) {
+        this(
+                memberId,
+                address,
+                incarnation,
+                monitor,
+                hasAgent,
+                fenced,
+                drained,
+                ready,
+                leadOrder,
+                standby,
+                hasAddress,
+                null,
+                metadata);
     }
 
     /** A member that has given its address. */
@@ -94,6 +126,9 @@ public record Member(
 
     /** @param leader of the view */
     public MemberState state(@Nullable String leader) {
+        if (Boolean.FALSE.equals(fit) && !memberId.equals(leader)) {
+            return MemberState.NOT_READY;
+        }
         boolean isReady = !Boolean.FALSE.equals(ready);
         boolean standsBy =
                 MemberState.isStandby(Boolean.TRUE.equals(standby), isReady, leadOrder == null ? 0 : leadOrder);

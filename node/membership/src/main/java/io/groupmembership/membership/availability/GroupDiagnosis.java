@@ -135,7 +135,12 @@ public record GroupDiagnosis(
             return Optional.empty();
         }
         String severity = agents.stream().anyMatch(one -> usesLead(one, hasShards)) ? CRITICAL : WARNING;
-        String detail = "no member may lead: each is drained, is not ready, or has given up the lead";
+        String detail = agents.stream()
+                .filter(Member::isUnfit)
+                .findFirst()
+                .map(one -> "no member may lead, because no standby is fit: the log of " + one.memberId()
+                        + " says why it fails its standby check")
+                .orElse("no member may lead: each is drained, is not ready, or has given up the lead");
         return Optional.of(problem(LEAD, severity, "NoCandidate", detail, null, changedAtMillis()));
     }
 

@@ -102,6 +102,9 @@ final class ViewBuilder {
                 null,
                 spec.standsBy() ? LeadEligibility.NOT_READY.withOrder(incarnation) : eligibility,
                 List.of());
+        if (spec.hasStandbyCheck()) {
+            member = member.withEligibility(member.eligibility().withOrder(LeadEligibility.NEVER));
+        }
         if (spec.joinsDrained() || tables.drains().has(group.key(), spec.memberId())) {
             member = member.withEligibility(
                     new LeadEligibility(true, member.eligibility().unready(), LeadEligibility.NEVER));

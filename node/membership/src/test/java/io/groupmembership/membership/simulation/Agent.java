@@ -28,6 +28,7 @@ import io.groupmembership.sidecar.rules.command.CommandController;
 import io.groupmembership.sidecar.rules.command.PerShardController;
 import io.groupmembership.sidecar.rules.command.Signal;
 import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.health.StandbyCheck;
 import io.groupmembership.sidecar.rules.lease.ApplicationLease;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
@@ -98,6 +99,10 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     /** Whether its command has got SIGTERM, and goes on running. */
     boolean shutsDown;
 
+    /** Whether it has ever passed its standby check. */
+    boolean hasBeenFit;
+
+    private long unhealthySinceNanos;
     private long dueNanos = Long.MAX_VALUE;
     private boolean healthy = true;
     private long fencedNanos;
@@ -190,6 +195,11 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
             }
 
             @Override
+            protected StandbyCheck standbyCheck(AgentContext context, BooleanSupplier hasRuns) {
+                return rules.standbyCheck(context, hasRuns);
+            }
+
+            @Override
             protected JobLocks jobs(AgentContext context) {
                 return rules.jobs(Agent.this, context);
             }
@@ -251,6 +261,10 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
         if (isCurrent) {
             state.leaseRelease().begin(ofPredecessor(), supervisor::record);
         }
+        if (options.standbyCheck().isPresent() && world.chance(0.5) && !simulation.isCalm()) {
+            setHealthy(false);
+            world.after(world.between(World.MILLI, 8 * World.SECOND), () -> setHealthy(true));
+        }
         update(agent -> agent.lifecycle().begin(this));
         if (options.isLeased() && !hasLease()) {
             pretendToHaveALease();
@@ -302,6 +316,9 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
                         world.between(World.MILLI, 50 * World.MILLI),
                         agent -> agent.healthCheck().onResult(failure()));
             }
+            if (state.standbyCheck().startIfDue()) {
+                runStandbyCheck();
+            }
             while (alive && state.commands().next().map(this::execute).isPresent()) {
                 state.advanceTo(clockNow());
                 version = -1;
@@ -311,6 +328,15 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
         instance = self.instance();
         left = self.state() == MemberState.LEFT;
         wakeAt(Math.max(world.now() + 1, clock.trueTimeOf(clockNow() + state.waitNanos())));
+    }
+
+    private void runStandbyCheck() {
+        simulation.leadChecks.onStandbyCheck(this);
+        Optional<String> failure = healthy ? Optional.empty() : Optional.of("it lags");
+        hasBeenFit |= healthy;
+        deliverLocalInput(
+                world.between(World.MILLI, 300 * World.MILLI),
+                agent -> agent.standbyCheck().onResult(failure));
     }
 
     private void wakeAt(long trueNanos) {
@@ -370,7 +396,10 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     }
 
     @Override
-    MemberSpec withReadiness(MemberSpec spec) {
+    MemberSpec withReadiness(MemberSpec plain) {
+        MemberSpec spec = options.standbyCheck().isPresent() && simulation.parts.joinsAsUnfit()
+                ? plain.withStandbyCheck()
+                : plain;
         return switch (options.role()) {
             case UNCHECKED -> spec;
             case LEADS_WHEN_READY -> spec.leadingWhenReady();
@@ -534,7 +563,12 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     }
 
     void setHealthy(boolean isHealthy) {
+        unhealthySinceNanos = healthy ? world.now() : unhealthySinceNanos;
         healthy = isHealthy;
+    }
+
+    boolean wasHealthyAfter(long nanos) {
+        return healthy || unhealthySinceNanos >= nanos;
     }
 
     private Optional<String> failure() {

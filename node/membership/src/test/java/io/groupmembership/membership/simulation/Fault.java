@@ -54,6 +54,7 @@ record Fault(Kind kind, long atMillis, long seed) {
             case SLOW_SHUTDOWN -> ofLeaders.shutDownSlowly();
 
             case COMMANDS -> simulation.hasCommands = true;
+            case STANDBY_CHECKS -> simulation.hasStandbyChecks = true;
             case CURRENT_AGENTS -> {} // read from the plan, because it sets the nodes' timing
             case IDLE_MEMBERS -> {} // read from the plan
             case BRIEFLY_SILENCE_MEMBER -> ofMembers.silenceBriefly();
@@ -167,6 +168,7 @@ record Fault(Kind kind, long atMillis, long seed) {
         FORCED_RECOVERY,
         RESTORE,
         COMMANDS,
+        STANDBY_CHECKS,
         /** Applications have several workers that share a named job, and have a grace time. */
         JOBS,
         RECONNECT_APPLICATION,

@@ -57,6 +57,11 @@ final class LeadChecks {
         }
         Term before = latest.put(agent.group, new Term(token, agent));
         if (before == null || token > before.token) {
+            if (agent.options.standbyCheck().isPresent()
+                    && !agent.wasHealthyAfter(termsBegun.getOrDefault(token, 0L))) {
+                throw new Violation("unfit: " + application.name() + " leads with " + token
+                        + ", but has not been fit since it was chosen");
+            }
             handovers++;
             simulation.stopCommands.onWorkStarted(LivenessChecks.LEAD);
             simulation.world.trace(() -> application.name() + " leads with " + token);
@@ -66,10 +71,26 @@ final class LeadChecks {
         }
     }
 
+    void onStandbyCheck(Agent agent) {
+        // another reader of the local API is not the command
+        if (agent.leaders().stream()
+                .anyMatch(
+                        one -> (one instanceof LauncherModel || one instanceof PodLauncher) && one.leadsWith() != 0)) {
+            throw new Violation("standby check: " + agent.name() + " is checked while its command runs");
+        }
+    }
+
     /** The tokens in views grow too, for members without an agent. Called for the first node with each view. */
     void onViewInstalled(Node node, GroupKey group) {
         node.state.leader(group).ifPresent(leader -> {
             Long before = latestOrders.put(group, leader.leadOrder());
+            for (Agent agent : simulation.agents()) {
+                if (agent.options.standbyCheck().isPresent()
+                        && !agent.hasBeenFit
+                        && leader.spec().instance().equals(Optional.ofNullable(agent.instance))) {
+                    throw new Violation("never fit: " + agent.name() + " leads a view");
+                }
+            }
             termsBegun.putIfAbsent(leader.leadOrder(), simulation.world.now());
             if (before != null && leader.leadOrder() < before) {
                 throw new Violation("tokens: " + leader.memberId() + " leads a view with " + leader.leadOrder()

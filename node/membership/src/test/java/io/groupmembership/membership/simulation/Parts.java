@@ -31,6 +31,7 @@ import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.health.StandbyCheck;
 import io.groupmembership.sidecar.rules.lease.ApplicationLease;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.membership.StreamSuspension;
@@ -40,6 +41,7 @@ import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -112,6 +114,14 @@ class Parts implements SimulatedState.Mutation {
 
     boolean nodesKnowStandbys() {
         return true;
+    }
+
+    boolean joinsAsUnfit() {
+        return true;
+    }
+
+    StandbyCheck standbyCheck(AgentContext context, BooleanSupplier hasRuns) {
+        return new StandbyCheck(context, hasRuns);
     }
 
     Ownership ownership(long nowNanos) {

@@ -100,6 +100,19 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults);
     }
 
+    /** Like {@link #ofCommands} or {@link #ofAgents}, with standby checks that often fail. */
+    static Plan ofStandbys(long seed) {
+        SplittableRandom random = new SplittableRandom(~seed);
+        Plan usual = random.nextBoolean() ? ofCommands(seed) : ofAgents(seed);
+        List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.STANDBY_CHECKS, 0, 0)));
+        faults.addAll(usual.faults);
+        faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_AGENTS);
+        for (int i = random.nextInt(5, 30); i > 0; i--) {
+            faults.add(new Fault(Fault.Kind.FAIL_CHECK, random.nextLong(500, FAULTS_MILLIS), random.nextLong()));
+        }
+        return usual.with(faults);
+    }
+
     /** Like {@link #ofLead}, with three seats, nodes with the default timing, and long elections. */
     static Plan ofSeats(long seed) {
         SplittableRandom random = new SplittableRandom(seed + ANOTHER_STREAM);

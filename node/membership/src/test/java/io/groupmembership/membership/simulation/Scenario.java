@@ -70,6 +70,7 @@ final class Scenario {
                 Optional.empty(),
                 Optional.of(Duration.ofSeconds(2)).filter(_ -> perShard),
                 new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.empty(), false),
+                Optional.empty(),
                 Optional.empty());
         Agent agent = (Agent) simulation
                 .addClient(100L * simulation.agents().size(), Faults.PAYMENTS, memberId)

@@ -28,6 +28,7 @@ public final class Simulate {
             Plan::ofShards,
             Plan::ofMixed,
             Plan::ofAgents,
+            Plan::ofStandbys,
             Plan::ofChoices,
             Plan::ofOutlast,
             Plan::ofLiveness,
@@ -62,6 +63,7 @@ public final class Simulate {
                         case "membership" -> List.of(Plan::of);
                         case "lead" -> List.of(Plan::ofLead);
                         case "commands" -> List.of(Plan::ofCommands);
+                        case "standbys" -> List.of(Plan::ofStandbys);
                         case "jobs" -> List.of(Plan::ofJobs);
                         case "seats" -> List.of(Plan::ofSeats);
                         case "shards" -> List.of(Plan::ofShards);
@@ -73,7 +75,7 @@ public final class Simulate {
                         case "idle" -> List.of(Plan::ofIdle);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, jobs, seats, shards, mixed, agents, choices, outlast, liveness or idle");
+                                    "--only must be membership, lead, commands, standbys, jobs, seats, shards, mixed, agents, choices, outlast, liveness or idle");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

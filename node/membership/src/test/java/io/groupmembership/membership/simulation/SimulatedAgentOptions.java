@@ -23,7 +23,8 @@ record SimulatedAgentOptions(
         Optional<WhileLeaderOptions> whileLeader,
         Optional<Duration> perShard,
         StopMethod stop,
-        Optional<Timing> check)
+        Optional<Timing> check,
+        Optional<Timing> standbyCheck)
         implements AgentSettings {
 
     record Timing(Duration interval, int failures, Duration start) implements HealthCheckTiming {}
@@ -62,7 +63,8 @@ record SimulatedAgentOptions(
                         whileLeader || perShard || simulation.hasJobs ? grace : Duration.ZERO,
                         Optional.empty(),
                         false),
-                Optional.of(TIMING).filter(_ -> isChecked));
+                Optional.of(TIMING).filter(_ -> isChecked),
+                Optional.of(TIMING).filter(_ -> whileLeader && simulation.hasStandbyChecks && random.nextInt(4) > 0));
     }
 
     @Override
@@ -92,7 +94,8 @@ record SimulatedAgentOptions(
                         Duration.ofSeconds(hasDeadlines && random.nextBoolean() ? 60 : 0),
                         Optional.of("demote").filter(_ -> hasDeadlines && !isPod && random.nextInt(3) == 0),
                         isPod && random.nextBoolean()),
-                Optional.of(TIMING).filter(_ -> whileLeader && random.nextInt(3) == 0));
+                Optional.of(TIMING).filter(_ -> whileLeader && random.nextInt(3) == 0),
+                Optional.empty());
     }
 
     @Override

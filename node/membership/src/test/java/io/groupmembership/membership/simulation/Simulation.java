@@ -68,6 +68,9 @@ final class Simulation {
     /** Whether those applications may have checks, and may run only on the leader. */
     boolean hasCommands;
 
+    /** Whether most of those that run only on the leader have a standby check. */
+    boolean hasStandbyChecks;
+
     boolean hasJobs;
 
     /** Whether those applications ask for shards. */

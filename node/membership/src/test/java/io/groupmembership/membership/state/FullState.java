@@ -131,6 +131,9 @@ final class FullState {
                     .withEligibility(new LeadEligibility(false, false, next(), true)));
             members.add(member(agent().joiningDrained()));
         }
+        if (level.includes(FormatLevel.LEVEL_9)) {
+            members.add(member(agent().withStandbyCheck()).withEligibility(LeadEligibility.FOLLOWER_ONLY));
+        }
         return members;
     }
 

@@ -87,6 +87,9 @@ public final class ViewJson {
             if (member.spec().hasLeaderCommand()) {
                 json.writeBooleanField("standby", true);
             }
+            if (member.isUnfit()) {
+                json.writeBooleanField("fit", false);
+            }
             if (!member.spec().hasAddress()) {
                 json.writeBooleanField("hasAddress", false);
             }

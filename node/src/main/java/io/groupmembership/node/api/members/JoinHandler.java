@@ -145,5 +145,8 @@ class JoinHandler {
         if (JoinValidation.joinsAsNotReady(joiner.spec())) {
             digest.add(joiner.spec().standsBy() ? "standby" : "not ready");
         }
+        if (joiner.spec().hasStandbyCheck()) {
+            digest.add("unfit");
+        }
     }
 }

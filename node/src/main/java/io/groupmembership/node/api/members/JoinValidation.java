@@ -53,9 +53,20 @@ final class JoinValidation {
             throw Problems.invalidField("replaces", "must be an incarnation, 1 or more");
         }
         Map<String, String> metadata = MetadataValidation.check("metadata", request.metadata());
+        MemberSpec spec = MemberSpec.of(memberId, address, mode, heartbeatAddress, instance, metadata);
         return new Joiner(
-                withReadiness(MemberSpec.of(memberId, address, mode, heartbeatAddress, instance, metadata), request),
+                withFitness(withReadiness(spec, request), request),
                 replaces == null ? OptionalLong.empty() : OptionalLong.of(replaces));
+    }
+
+    private static MemberSpec withFitness(MemberSpec spec, JoinRequest request) {
+        if (!Boolean.FALSE.equals(request.fit())) {
+            return spec;
+        }
+        if (spec.mode() != HeartbeatMode.UDP) {
+            throw Problems.invalidField("fit", "requires the heartbeat mode udp");
+        }
+        return spec.withStandbyCheck();
     }
 
     private static MemberSpec withReadiness(MemberSpec spec, JoinRequest request) {

@@ -43,6 +43,10 @@ public record MirroredMember(
         return leadStatus != null && leadStatus.standby();
     }
 
+    public boolean isUnfit() {
+        return leadStatus != null && !leadStatus.fit();
+    }
+
     /** Its fencing token, if it leads. */
     public long leadOrder() {
         return leadStatus == null ? incarnation : leadStatus.leadOrder();
@@ -64,6 +68,11 @@ public record MirroredMember(
      * @param ready whether the nodes consider its application ready to lead
      * @param leadOrder the member with the lowest order leads; 0 if it can't lead
      * @param standby whether its command runs only while it leads
+     * @param fit false if it can't lead until it passes its standby check
      */
-    public record LeadStatus(boolean drained, boolean ready, long leadOrder, boolean standby) {}
+    public record LeadStatus(boolean drained, boolean ready, long leadOrder, boolean standby, boolean fit) {
+        public LeadStatus(boolean drained, boolean ready, long leadOrder, boolean standby) {
+            this(drained, ready, leadOrder, standby, true);
+        }
+    }
 }

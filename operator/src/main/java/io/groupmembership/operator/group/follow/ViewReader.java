@@ -123,6 +123,7 @@ final class ViewReader {
         boolean ready = true;
         long leadOrder = -1;
         boolean standby = false;
+        boolean fit = true;
         String address = "";
         expect(json.currentToken(), JsonToken.START_OBJECT);
         while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -133,6 +134,7 @@ final class ViewReader {
                 case "incarnation" -> incarnation = json.getLongValue();
                 case "address" -> address = json.getText();
                 case "standby" -> standby = json.getBooleanValue();
+                case "fit" -> fit = json.getBooleanValue();
                 case "drained" -> drained = json.getBooleanValue();
                 case "ready" -> ready = json.getBooleanValue();
                 case "leadOrder" -> leadOrder = json.getLongValue();
@@ -161,7 +163,9 @@ final class ViewReader {
                 podUid,
                 run,
                 run == 0 && address.length() <= Limits.ADDRESS_CHARACTERS ? address : "",
-                isDefault ? null : new LeadStatus(drained, ready, leadOrder < 0 ? incarnation : leadOrder, standby));
+                isDefault
+                        ? null
+                        : new LeadStatus(drained, ready, leadOrder < 0 ? incarnation : leadOrder, standby, fit));
     }
 
     private static Departure departure(JsonParser json) throws IOException {

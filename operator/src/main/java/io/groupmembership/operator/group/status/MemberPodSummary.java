@@ -121,6 +121,9 @@ record MemberPodSummary(
          * what an older sidecar runs.
          */
         private static MemberState state(MirroredMember member, @Nullable PodInfo pod, boolean leads) {
+            if (member.isUnfit()) {
+                return MemberState.NOT_READY;
+            }
             boolean standby = MemberState.isStandby(member.isStandby(), member.isReady(), member.leadOrder());
             return pod == null
                     ? MemberState.of(leads, member.isDrained(), member.isReady(), standby)

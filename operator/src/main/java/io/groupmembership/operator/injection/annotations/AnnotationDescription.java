@@ -86,6 +86,11 @@ record AnnotationDescription(String name, String value, String meaning) {
                     "check",
                     "an `http://`, `https://` or `tcp://` URL",
                     "The leader's sidecar checks it. If it fails, the command is stopped, and the lead moves on."),
+            new AnnotationDescription(
+                    "standby-check",
+                    "an `http://`, `https://` or `tcp://` URL",
+                    "The sidecar checks it while the command does not run. The pod [gets the lead only while that passes](../commands.md#only-a-fit-standby---standby-check)."
+                            + " It shares the interval, timeout, host and CAs of `check`."),
             new AnnotationDescription("check-interval", "a duration", "The time between two checks. Default: `1s`."),
             new AnnotationDescription("check-timeout", "a duration", "How long a check may take. Default: `2s`."),
             new AnnotationDescription("check-failures", "a number", "How many failures in a row count. Default: `3`."),

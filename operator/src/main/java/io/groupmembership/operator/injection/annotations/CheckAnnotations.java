@@ -1,6 +1,7 @@
 package io.groupmembership.operator.injection.annotations;
 
 import static io.groupmembership.operator.injection.annotations.MemberPod.CHECK_ANNOTATION;
+import static io.groupmembership.operator.injection.annotations.MemberPod.STANDBY_CHECK_ANNOTATION;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -10,6 +11,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The check of the leader's application, which the sidecar runs. The limits are those of the sidecar, which would not
+ * The checks of the leader's application and of a standby, which the sidecar runs. The limits are those of the sidecar, which would not
  * start with another value.
  *
  * @param settings the sidecar's environment variables; empty without a check
@@ -33,24 +35,34 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
     private static final String INTERVAL = CHECK_ANNOTATION + "-interval";
     private static final String START = CHECK_ANNOTATION + "-start";
     private static final String TIMEOUT = CHECK_ANNOTATION + "-timeout";
-    public static final List<String> KEYS = List.of(CHECK_ANNOTATION, CA, FAILURES, HOST, INTERVAL, START, TIMEOUT);
+    public static final List<String> KEYS =
+            List.of(CHECK_ANNOTATION, CA, FAILURES, HOST, INTERVAL, START, TIMEOUT, STANDBY_CHECK_ANNOTATION);
 
     private static final Path CA_MOUNT = Path.of("/var/run/groupmembership-check");
 
-    public static CheckAnnotations read(Pod pod) throws AdmissionDeniedException {
+    /** @param hasCurrentSidecar false if the sidecar's image may be of an earlier release */
+    public static CheckAnnotations read(Pod pod, boolean hasCurrentSidecar) throws AdmissionDeniedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
-        String check = annotations.get(CHECK_ANNOTATION);
-        if (check == null) {
-            for (String key : KEYS) {
-                if (annotations.containsKey(key)) {
-                    throw refused(key, "requires the annotation " + CHECK_ANNOTATION);
-                }
-            }
-            return new CheckAnnotations(settings, Optional.empty());
+        List<String> schemes = new ArrayList<>();
+        if (annotations.containsKey(CHECK_ANNOTATION)) {
+            URI url = url(CHECK_ANNOTATION, annotations.get(CHECK_ANNOTATION));
+            settings.put(MemberPod.CHECK_VARIABLE, url.toString());
+            schemes.add(url.getScheme());
+        } else {
+            refuseWithoutCheck(
+                    annotations, annotations.containsKey(STANDBY_CHECK_ANNOTATION) ? List.of(FAILURES, START) : KEYS);
         }
-        URI url = url(check);
-        settings.put(MemberPod.CHECK_VARIABLE, url.toString());
+        if (annotations.containsKey(STANDBY_CHECK_ANNOTATION)) {
+            if (!hasCurrentSidecar) {
+                throw refused(
+                        STANDBY_CHECK_ANNOTATION,
+                        "requires a sidecar image with the tag of the operator's release: an older one would ignore it");
+            }
+            URI url = url(STANDBY_CHECK_ANNOTATION, annotations.get(STANDBY_CHECK_ANNOTATION));
+            settings.put(MemberPod.STANDBY_CHECK_VARIABLE, url.toString());
+            schemes.add(url.getScheme());
+        }
         DurationAnnotation.read(annotations, INTERVAL)
                 .ifPresent(time -> settings.put("GM_CHECK_INTERVAL", DurationAnnotation.text(time)));
         DurationAnnotation.read(annotations, TIMEOUT)
@@ -59,10 +71,10 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
                 .ifPresent(time -> settings.put("GM_CHECK_START", DurationAnnotation.text(time)));
         matching(annotations, FAILURES, "[1-9][0-9]?|100", "a number from 1 to 100")
                 .ifPresent(failures -> settings.put("GM_CHECK_FAILURES", failures));
-        if (annotations.containsKey(HOST) && url.getScheme().equals("tcp")) {
+        if (annotations.containsKey(HOST) && schemes.stream().allMatch("tcp"::equals)) {
             throw refused(HOST, "requires an http:// or https:// URL in the annotation " + CHECK_ANNOTATION);
         }
-        if (annotations.containsKey(CA) && !url.getScheme().equals("https")) {
+        if (annotations.containsKey(CA) && !schemes.contains("https")) {
             throw refused(CA, "requires an https:// URL in the annotation " + CHECK_ANNOTATION);
         }
         matching(annotations, HOST, "[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?", "a host name")
@@ -91,7 +103,16 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
         return DurationAnnotation.read(annotations, START).orElse(Duration.ZERO);
     }
 
-    private static URI url(String text) throws AdmissionDeniedException {
+    private static void refuseWithoutCheck(Map<String, String> annotations, List<String> keys)
+            throws AdmissionDeniedException {
+        for (String key : keys) {
+            if (annotations.containsKey(key)) {
+                throw refused(key, "requires the annotation " + CHECK_ANNOTATION);
+            }
+        }
+    }
+
+    private static URI url(String key, String text) throws AdmissionDeniedException {
         try {
             URI url = new URI(text.strip());
             boolean fits = switch (String.valueOf(url.getScheme())) {
@@ -111,7 +132,7 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
             // refused below
         }
         throw refused(
-                CHECK_ANNOTATION,
+                key,
                 "must be an http://, https:// or tcp:// URL, as in " + EXAMPLE + " or tcp://127.0.0.1:5432, not "
                         + AdmissionDenial.quoted(text));
     }

@@ -60,6 +60,9 @@ public final class MemberPod {
     public static final String WAIT_ANNOTATION = ApiGroup.NAME + "/wait-for-sidecar";
     public static final String CHECK_ANNOTATION = ApiGroup.NAME + "/check";
 
+    /** The URL that a standby must pass to get the lead. */
+    public static final String STANDBY_CHECK_ANNOTATION = ApiGroup.NAME + "/standby-check";
+
     public static final String COMMAND_ANNOTATION = ApiGroup.NAME + "/command";
     public static final String HOST_PORTS_ANNOTATION = ApiGroup.NAME + "/host-ports";
 
@@ -92,6 +95,7 @@ public final class MemberPod {
     public static final String SERVER_VARIABLE = "GM_SERVER";
     public static final String WHILE_LEADER_VARIABLE = "GM_WHILE_LEADER";
     static final String CHECK_VARIABLE = "GM_CHECK";
+    static final String STANDBY_CHECK_VARIABLE = "GM_STANDBY_CHECK";
     public static final String PROBES_VARIABLE = "GM_FORWARD_PROBES";
     public static final String HOOKS_VARIABLE = "GM_FORWARD_HOOKS";
 
@@ -139,6 +143,10 @@ public final class MemberPod {
     /** Whether the sidecar of an injected pod checks the application. */
     public static boolean isChecked(Pod pod) {
         return sidecarHas(pod, CHECK_VARIABLE) || sidecarHas(pod, PROBES_VARIABLE);
+    }
+
+    public static boolean hasStandbyCheck(Pod pod) {
+        return sidecarHas(pod, STANDBY_CHECK_VARIABLE);
     }
 
     /** Whether its launcher runs a preStop hook before it stops the command. */

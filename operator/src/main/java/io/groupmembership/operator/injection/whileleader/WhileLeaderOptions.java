@@ -77,7 +77,7 @@ public record WhileLeaderOptions(
         Optional<Duration> stopTime = DurationAnnotation.read(annotations, STOP_TIME_ANNOTATION);
         stopTime.ifPresent(time -> settings.put("GM_STOP_TIME", DurationAnnotation.text(time)));
         settings.putAll(StopAnnotations.settings(pod));
-        CheckAnnotations check = CheckAnnotations.read(pod);
+        CheckAnnotations check = CheckAnnotations.read(pod, hasCurrentSidecar);
         settings.putAll(check.settings());
         settings.putAll(ProbeRewrite.settings(MemberPod.PROBES_VARIABLE, probes.declared()));
         settings.putAll(ProbeRewrite.settings(MemberPod.HOOKS_VARIABLE, hooks.declared()));

@@ -48,6 +48,10 @@ public final class WhileLeaderValidator {
         if (PodRun.LEAD_READY.equals(MemberPod.annotations(pod).get(MemberPod.LEAD_ANNOTATION))) {
             problems.add("annotation " + MemberPod.LEAD_ANNOTATION + " was added" + remedy);
         }
+        if (MemberPod.annotations(pod).containsKey(MemberPod.STANDBY_CHECK_ANNOTATION)
+                && !MemberPod.hasStandbyCheck(pod)) {
+            problems.add("annotation " + MemberPod.STANDBY_CHECK_ANNOTATION + " was added" + remedy);
+        }
         for (Container container : MemberPod.members(pod)) {
             String named = "container " + AdmissionDenial.quoted(String.valueOf(container.getName()));
             if (!LauncherInjection.isIn(container) || !MemberPod.runsWhileLeader(pod)) {

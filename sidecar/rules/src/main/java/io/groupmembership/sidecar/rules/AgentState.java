@@ -9,6 +9,7 @@ import io.groupmembership.sidecar.rules.command.WhileLeaderController;
 import io.groupmembership.sidecar.rules.command.WhileMemberController;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.health.HealthCheckScheduler;
+import io.groupmembership.sidecar.rules.health.StandbyCheck;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.LocalMember;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
@@ -48,6 +49,7 @@ public class AgentState {
     private final MemberLifecycle lifecycle;
     private final CommandController commands;
     private final HealthCheckScheduler healthCheck;
+    private final StandbyCheck standbyCheck;
     private final PodProbes probes;
     private final PreStopHooks hooks;
     private final RolloutTrial trial;
@@ -87,6 +89,7 @@ public class AgentState {
         commands = newCommandController(context);
         hooks = new PreStopHooks(context, application, readers);
         healthCheck = new HealthCheckScheduler(context, application, hooks);
+        standbyCheck = factory.standbyCheck(context, commands::hasRuns);
         probes = new PodProbes(settings.probes(), timer, application, hooks);
         trial = new RolloutTrial(context, application, probes);
         availability = new AvailabilityReporter(context, readers, shards, lifecycle, commands, apiCheck);
@@ -117,6 +120,7 @@ public class AgentState {
         renewLease();
         lifecycle.onTick();
         presence.onTick(readers);
+        standbyCheck.onTick();
         application.applyDeferredCheck();
         shutdown.onTick(commands.hasRuns());
     }
@@ -172,6 +176,10 @@ public class AgentState {
 
     public HealthCheckScheduler healthCheck() {
         return healthCheck;
+    }
+
+    public StandbyCheck standbyCheck() {
+        return standbyCheck;
     }
 
     public PodProbes probes() {

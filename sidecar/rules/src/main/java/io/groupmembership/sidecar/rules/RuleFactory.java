@@ -4,10 +4,12 @@ import io.groupmembership.protocol.Machine;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.LeaseProtocolFactory;
+import io.groupmembership.sidecar.rules.health.StandbyCheck;
 import io.groupmembership.sidecar.rules.lease.ApplicationLease;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.membership.StreamSuspension;
 import io.groupmembership.sidecar.rules.reader.JobLocks;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** Creates the parts of an agent that the simulator replaces to break one rule at a time. */
@@ -31,6 +33,10 @@ public class RuleFactory extends LeaseProtocolFactory {
 
     protected JobLocks jobs(AgentContext context) {
         return new JobLocks(context);
+    }
+
+    protected StandbyCheck standbyCheck(AgentContext context, BooleanSupplier hasRuns) {
+        return new StandbyCheck(context, hasRuns);
     }
 
     protected GracefulShutdown shutdown(AgentContext context) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * Decides when to check the application, and what follows from its {@link HealthTracker}. An application that runs only
  * on the leader is checked only then, and its failure ends the member's lead.
  */
-public final class HealthCheckScheduler extends AgentContextSupport {
+public final class HealthCheckScheduler extends AgentContextSupport implements ScheduledCheck {
     private final ApplicationState application;
     private final PreStopHooks hooks;
     private final Optional<HealthTracker> health;
@@ -32,7 +32,7 @@ public final class HealthCheckScheduler extends AgentContextSupport {
         slot = new RequestSlot(timer);
     }
 
-    /** Returns whether the caller must run the check now. Report the result to {@link #onResult}. */
+    @Override
     public boolean startIfDue() {
         if (health.isEmpty() || slot.isInFlight()) {
             return false;
@@ -52,6 +52,7 @@ public final class HealthCheckScheduler extends AgentContextSupport {
         return settings.whileLeader().isPresent() ? hooks.servingToken() : 1;
     }
 
+    @Override
     public void onResult(Optional<String> failure) {
         slot.release();
         if (currentRun() != run) {

@@ -48,6 +48,12 @@ public final class LocalMember {
     /** Whether the nodes last listed the member as drained. That carries over to the next membership. */
     private boolean drained;
 
+    private boolean lacksApplication;
+    private boolean isUnfit;
+
+    /** With a standby check, the only token with which the member may lead. */
+    private long approvedToken;
+
     private @Nullable DatagramPath heartbeatPath;
     private Candidacy candidacy = new Candidacy(0, new Promises());
 
@@ -65,6 +71,7 @@ public final class LocalMember {
         this.lines = lines;
         this.newLease = newLease;
         this.instance = instance;
+        isUnfit = settings.standbyCheck().isPresent();
     }
 
     /** Returns the state machine that decides whether the current incarnation leads. */
@@ -90,6 +97,11 @@ public final class LocalMember {
     }
 
     private boolean leads() {
+        return isChosen() && (settings.standbyCheck().isEmpty() || approvedToken == candidacy.token());
+    }
+
+    /** Whether the member leads, or would if its standby check had approved its token. */
+    public boolean isChosen() {
         return leaseEnd().isPresent() && candidacy.leads();
     }
 
@@ -124,6 +136,29 @@ public final class LocalMember {
     /** Ends the lead for the current token, without waiting for a view. */
     public void stepDown() {
         candidacy.stepDown();
+        publish();
+    }
+
+    /** Keeps the member out of the line for the lead while no process could use it. */
+    public void setLacksApplication(boolean lacks) {
+        lacksApplication = lacks;
+        updateCandidacy();
+    }
+
+    /** Keeps the member out of the line for the lead while it is unfit. */
+    public void setUnfit(boolean unfit) {
+        isUnfit = unfit;
+        updateCandidacy();
+    }
+
+    /** Lets a member with a standby check lead with this token. */
+    public void approve(long token) {
+        approvedToken = token;
+        publish();
+    }
+
+    private void updateCandidacy() {
+        candidacy.lacksApplication(lacksApplication || isUnfit);
         publish();
     }
 
@@ -177,6 +212,12 @@ public final class LocalMember {
         view = firstView;
         monitor = newMonitor;
         candidacy = newCandidacy;
+        lacksApplication = false;
+        if (settings.standbyCheck().isPresent()) {
+            // such a member joins without a token
+            candidacy.listed(false, 0);
+            candidacy.lacksApplication(isUnfit);
+        }
     }
 
     /** Prints the admission once all parts know of it. A member that needs no lease is a member from now on. */

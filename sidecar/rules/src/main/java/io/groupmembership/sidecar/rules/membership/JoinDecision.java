@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.rules.membership;
 import io.groupmembership.protocol.api.Problem;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides what to do if a node has not accepted a join.
@@ -64,8 +65,9 @@ sealed interface JoinDecision {
             return new AwaitApplication(wait, describe(problem));
         }
         if (problem.type().equals(Problem.TYPE_PREFIX + "older-node")
-                || (status == 400 && ("ready".equals(problem.field()) || "standby".equals(problem.field())))) {
-            return new TryAnotherNode(wait, "--check requires that all nodes are upgraded: " + describe(problem));
+                || (status == 400 && Set.of("ready", "standby", "fit").contains(String.valueOf(problem.field())))) {
+            return new TryAnotherNode(
+                    wait, "the member's check requires that all nodes are upgraded: " + describe(problem));
         }
         if (status == 409) {
             Long living = problem.incarnation();

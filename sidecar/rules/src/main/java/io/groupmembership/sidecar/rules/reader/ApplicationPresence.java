@@ -133,8 +133,7 @@ public final class ApplicationPresence extends AgentContextSupport {
                     isMissing
                             ? "the application has ended or restarted, so the member can't lead for now"
                             : "the member may lead again");
-            member.candidacy().lacksApplication(isMissing);
-            member.publish();
+            member.setLacksApplication(isMissing);
         }
     }
 }

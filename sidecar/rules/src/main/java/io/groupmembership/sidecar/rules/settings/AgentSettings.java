@@ -69,6 +69,11 @@ public interface AgentSettings {
 
     Optional<? extends HealthCheckTiming> check();
 
+    /** Present if the member may get the lead only while it passes a check as a standby. */
+    default Optional<? extends HealthCheckTiming> standbyCheck() {
+        return Optional.empty();
+    }
+
     /** The probes of the containers that run only while the pod leads. */
     default List<DeclaredProbe> probes() {
         return List.of();
