@@ -82,6 +82,16 @@ record AgentOptions(
     /** How the member takes shards. {@link AgentSettings} explains the fields. */
     record Shards(Optional<Duration> perShard, boolean movesFailing, int maxShards) {}
 
+    /** Describes options that are valid, but probably not what the user meant. */
+    List<String> warnings() {
+        return identity.metadata.entrySet().stream()
+                .filter(entry ->
+                        entry.getValue().contains(",") && entry.getValue().matches("[^,=]*(,[\\w./-]+=[^,=]*)+"))
+                .map(entry -> "warning: --metadata " + OptionsReader.printable(entry.getKey())
+                        + ": the commas are part of its value. For several entries, repeat the option")
+                .toList();
+    }
+
     @Override
     public String group() {
         return identity.group;

@@ -83,6 +83,9 @@ public final class Main {
             errors.warn(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
+        if (!releasesLease) {
+            options.warnings().forEach(errors::warn);
+        }
         NodeTransport transport;
         try {
             transport = NodeTransport.of(

@@ -323,6 +323,11 @@ class OptionsReaderTest {
                 "g --check http://n --check-host n:1        | --check-host: must be a host name",
                 "g --check true --check-failures 0          | --check-failures: must be a number from 1 to 100",
                 "g --check true --check-interval 1ms        | --check-interval: must be at least 50ms",
+                "g --standby-check true                     | --standby-check: requires --while-leader",
+                "g --while-leader --standby-check n:1 -- x  | --standby-check: must be a command, or begin with http://",
+                "g --while-leader --or-skip --standby-check true -- x | --standby-check: can't be combined with --or-skip",
+                "g --while-leader --standby-check true --check-failures 2 -- x | --check-failures: requires --check",
+                "g --while-leader --standby-check true --check-host n -- x | --check-host: requires an http://",
                 "g --check-start 1s                         | --check-start: requires --check",
                 "g --check true --heartbeat tcp --address n:1 | --check: requires --heartbeat udp",
                 "g --heartbeat http --heartbeat-address https://n:1/ | --heartbeat-address: must be HOST:PORT[/PATH]",
@@ -365,5 +370,14 @@ class OptionsReaderTest {
         assertThatThrownBy(() -> read(Map.of(), "--group", "g", "--bad\n\u0007"))
                 .message()
                 .doesNotContain("\n");
+    }
+
+    @Test
+    void aListInOneMetadataOptionGetsAWarning() throws UsageException {
+        AgentOptions options = read(Map.of(), "g", "--metadata", "zone=eu-1,role=db", "--metadata", "tags=a,b");
+
+        assertThat(options.warnings())
+                .containsExactly(
+                        "warning: --metadata zone: the commas are part of its value. For several entries, repeat the option");
     }
 }

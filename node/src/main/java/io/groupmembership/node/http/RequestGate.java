@@ -84,9 +84,7 @@ public class RequestGate {
 
     private void admit(RoutingContext http) {
         RequestId.of(http);
-        if (!http.request().isSSL()) {
-            http.response().putHeader(ClusterHeader.HASH, clusterHash);
-        }
+        http.response().putHeader(ClusterHeader.HASH, clusterHash);
         Optional<ProblemException> ambiguous = ambiguity(http.request());
         if (ambiguous.isPresent()) {
             ProblemResponses.send(http, ambiguous.get());

@@ -82,6 +82,10 @@ public final class NodeList {
         return nodes.get(current);
     }
 
+    public synchronized void select(ServerUrl node) {
+        current = nodes.indexOf(node);
+    }
+
     /** Switches to another node, unless another thread has already done so. */
     public synchronized void onFailure(ServerUrl node) {
         // behind a load balancer, it may lead to the same node

@@ -2,16 +2,22 @@ package io.groupmembership.sidecar.cluster;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
 
 /** Reads an event of the member's own stream. */
 public final class OwnStateJson {
     private OwnStateJson() {}
 
-    public static OwnState read(InputStream data) throws IOException {
+    /** @param onMetadata gets the member's metadata and the number of the view, if the event has metadata */
+    public static OwnState read(InputStream data, ObjLongConsumer<Map<String, String>> onMetadata) throws IOException {
+        Map<String, String> metadata = null;
         long view = -1;
         long incarnation = 0;
         String reason = null;
@@ -46,11 +52,15 @@ public final class OwnStateJson {
                     case "terminating" -> terminating = json.getBooleanValue();
                     case "wasDrained" -> wasDrained = json.getBooleanValue();
                     case "shards" -> shards = ShardJson.list(json);
+                    case "metadata" -> metadata = metadata(json);
                     default -> json.skipChildren();
                 }
             }
         }
         ClusterJson.expect(view >= 0);
+        if (metadata != null) {
+            onMetadata.accept(metadata, view);
+        }
         return new OwnState(
                 view,
                 incarnation,
@@ -67,5 +77,16 @@ public final class OwnStateJson {
                 shards,
                 idle,
                 terminating);
+    }
+
+    private static Map<String, String> metadata(JsonParser json) throws IOException {
+        ClusterJson.expect(json.currentToken() == JsonToken.START_OBJECT);
+        Map<String, String> metadata = new LinkedHashMap<>();
+        for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
+            json.nextToken();
+            metadata.put(key, ClusterJson.text(json));
+            ClusterJson.expect(metadata.size() <= Limits.METADATA_ENTRIES);
+        }
+        return metadata;
     }
 }

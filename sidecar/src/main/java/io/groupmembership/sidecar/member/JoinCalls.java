@@ -38,8 +38,12 @@ final class JoinCalls {
     private final NodeList nodes;
     private final MemberPaths paths;
     private final LockedAgentState state;
-    private final Map<String, String> metadata;
     private final AtomicBoolean isRepeating = new AtomicBoolean();
+
+    /** The metadata of the next join: that of the options, until the nodes show that it was changed in place. */
+    private volatile Map<String, String> metadata;
+
+    private long metadataView;
 
     /** When the join was first requested, by the boot clock and the wall clock. Its retries must have the same body. */
     private long requestedNanos;
@@ -51,6 +55,14 @@ final class JoinCalls {
         this.paths = paths;
         this.state = state;
         this.metadata = metadata;
+    }
+
+    /** Records the member's metadata in a view, unless that comes from a node that lags behind. */
+    void onMetadata(Map<String, String> current, long view) {
+        if (view >= metadataView) {
+            metadataView = view;
+            metadata = current;
+        }
     }
 
     /** Sends the join, and reports the result to its stage. Returns whether to try another node. */

@@ -90,7 +90,7 @@ final class LeadCalls {
                     request,
                     CONNECT_TIMEOUT,
                     state.apply(agent -> agent.lifecycle().leadRequests().timeout()));
-            if (call.status() >= 500) {
+            if (call.status() >= 500 || call.status() == 401 || call.status() == 403 || call.status() == 429) {
                 throw new IOException(call.problem().detail());
             }
             call.skipBody();

@@ -33,6 +33,7 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
     private final MemberPaths paths;
     private final LockedAgentState state;
     private final JoinCalls joins;
+    private final ClusterComparison clusters;
     private final AddressSelector addressSelector;
     private final HeartbeatTarget heartbeats;
 
@@ -47,12 +48,14 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
         this.paths = paths;
         this.state = state;
         this.joins = new JoinCalls(nodes, paths, state, metadata);
+        this.clusters = new ClusterComparison(nodes);
         this.addressSelector = addressSelector;
         this.heartbeats = heartbeats;
     }
 
     @Override
     public void adopt(long incarnation, Optional<HeartbeatKey> key) {
+        clusters.settle();
         key.ifPresent(one -> nodes.setSigner(new RequestSigner(paths.memberId(), incarnation, one)));
         heartbeats.adopt(incarnation, key);
     }
@@ -85,7 +88,7 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
             while (true) {
                 switch (state.await(agent -> agent.lifecycle().next())) {
                     case LifecycleAction.ChooseAddress action -> chooseAddress(action);
-                    case LifecycleAction.Join action -> call(call -> joins.send(call, action));
+                    case LifecycleAction.Join action -> join(action);
                     case LifecycleAction.Watch action -> call(call -> watch(call, action));
                     case LifecycleAction.Leave action -> call(call -> leave(call, action));
                     case LifecycleAction.ProbeApplication _ -> {
@@ -99,6 +102,13 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
                 }
             }
         }
+    }
+
+    private void join(LifecycleAction.Join action) throws InterruptedException {
+        clusters.conflict()
+                .ifPresentOrElse(
+                        reason -> state.update(_ -> action.joinStage().onSeveralClusters(reason)),
+                        () -> call(call -> joins.send(call, action)));
     }
 
     private void chooseAddress(LifecycleAction.ChooseAddress action) {
@@ -143,7 +153,7 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
                             return GroupEventJson.read(data, paths.memberId(), action.incarnation());
                         }
                         call.setReadTimeout(Duration.ofNanos(OwnState.SILENCE_LIMIT_NANOS));
-                        return GroupEvent.of(OwnStateJson.read(data), paths.memberId());
+                        return GroupEvent.of(OwnStateJson.read(data, joins::onMetadata), paths.memberId());
                     },
                     event -> state.apply(_ -> watch.onEvent(event)));
             return state.apply(_ -> watch.onStreamEnded(200, Optional.empty()));

@@ -372,7 +372,9 @@ public final class MembershipState {
                         removal.view(),
                         successor,
                         removal.reason().word(),
-                        wasDrained(removal).orElse(null)))
+                        lastVersion(removal)
+                                .map(last -> last.eligibility().drained())
+                                .orElse(null)))
                 .orElseGet(() -> OwnState.absent(viewNumber(key), successor, null, null));
     }
 
@@ -401,11 +403,25 @@ public final class MembershipState {
         return fingerprints;
     }
 
-    private Optional<Boolean> wasDrained(RemovalRecord removal) {
+    /**
+     * Returns the metadata with which this instance's agent should join again: that of its member, or the last one if the
+     * member has left and the history still has it. Empty for a pod, whose metadata can't be changed.
+     */
+    public Optional<Map<String, String>> metadataForRejoin(GroupKey key, String memberId, UUID instance) {
+        return member(key, memberId)
+                .filter(member -> member.spec().instance().equals(Optional.of(instance)))
+                .or(() -> tables.removals()
+                        .find(key, memberId, Optional.of(instance))
+                        .flatMap(this::lastVersion))
+                .map(member -> member.spec().metadata())
+                .filter(metadata -> !metadata.containsKey(PodRun.POD_UID));
+    }
+
+    private Optional<Member> lastVersion(RemovalRecord removal) {
         return tables.history().find(removal.group(), removal.view()).stream()
                 .flatMap(change -> change.left().stream())
-                .filter(left -> left.member().incarnation() == removal.incarnation())
-                .map(left -> left.member().eligibility().drained())
+                .map(ViewChange.Left::member)
+                .filter(member -> member.incarnation() == removal.incarnation())
                 .findFirst();
     }
 

@@ -192,6 +192,14 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
         }
     }
 
+    /** Called instead of sending the join, if the servers belong to different clusters. */
+    public void onSeveralClusters(String reason) {
+        if (completeAction()) {
+            log.warnThrottled("not joining yet, because " + reason);
+            retry(backoff.next(), reason);
+        }
+    }
+
     // ---- the answer
 
     /** @param created false if the instance was a member already */
