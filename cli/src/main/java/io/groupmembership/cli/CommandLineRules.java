@@ -1,6 +1,7 @@
 package io.groupmembership.cli;
 
 import io.groupmembership.cli.http.ApiPath;
+import io.groupmembership.cli.http.NamespaceOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,25 +25,22 @@ final class CommandLineRules {
     private CommandLineRules() {}
 
     /** Call this after adding all subcommands: they get the same rules. */
-    static void apply(CommandLine commandLine) {
+    static void apply(CommandLine commandLine, Invocation invocation) {
         commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         // without this, picocli takes -5m for an option; with it, --tiemout for a value, which is refused below
         commandLine.setUnmatchedOptionsArePositionalParams(true);
         commandLine.setExecutionStrategy(parsed -> {
-            refuseUnknownOptions(parsed);
+            ParseResult last = parsed.asCommandLineList().getLast().getParseResult();
+            refuseUnknownOptions(parsed.originalArgs(), last);
+            NamespaceOption.warning(last, invocation.variable("GM_NAMESPACE")).ifPresent(invocation::printErr);
             return new RunLast().execute(parsed);
         });
     }
 
-    private static void refuseUnknownOptions(ParseResult parsed) {
-        List<String> words = parsed.originalArgs();
+    private static void refuseUnknownOptions(List<String> words, ParseResult last) {
         int end = words.indexOf("--");
         List<String> beforeEnd = end < 0 ? words : words.subList(0, end);
-        ParseResult last = parsed;
-        while (last.hasSubcommand()) {
-            last = last.subcommand();
-        }
         for (ArgSpec parameter : last.matchedPositionals()) {
             for (String value : parameter.originalStringValues()) {
                 if (OPTION.matcher(value).matches() && beforeEnd.contains(value)) {

@@ -171,7 +171,7 @@ public final class GmCommand implements Callable<Integer> {
         gm.setOut(new PrintWriter(invocation.out(), false, StandardCharsets.UTF_8));
         gm.setErr(new PrintWriter(invocation.err(), false, StandardCharsets.UTF_8));
         CommandHelp.addTo(gm, invocation.command());
-        CommandLineRules.apply(gm);
+        CommandLineRules.apply(gm, invocation);
         gm.setExecutionExceptionHandler((e, _, _) -> reportFailure(invocation, e));
         gm.setParameterExceptionHandler((e, arguments) -> reportUsageError(invocation, e, List.of(arguments)));
         return gm;

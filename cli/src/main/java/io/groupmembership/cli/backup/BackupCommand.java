@@ -97,7 +97,7 @@ public final class BackupCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "30s",
             converter = DurationText.class,
-            description = "How long to wait for a silent node, or for --volume to be read (default 30s).")
+            description = "How long to wait for silent nodes, or for --volume to be read (default 30s).")
     private Duration timeout = Duration.ofSeconds(30);
 
     public BackupCommand(Invocation invocation) {

@@ -2,10 +2,13 @@ package io.groupmembership.cli.backup;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ConnectionProblem;
 import io.groupmembership.cli.http.Connector;
+import io.groupmembership.cli.http.Parallel;
 import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.backup.BackupHeader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +16,8 @@ import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +31,7 @@ final class BackupDownload extends BackupSource {
 
     /**
      * @param nodes the URLs of the nodes' admin ports, or of their ports for clients
-     * @param timeout how long a node may be silent
+     * @param timeout how long all nodes together may be silent
      */
     BackupDownload(Connector connector, List<URI> nodes, Duration timeout) {
         this.connector = connector;
@@ -42,7 +47,12 @@ final class BackupDownload extends BackupSource {
     @Override
     BackupHeader fetch(Reader reader) throws IOException {
         CliFailure failure = null;
-        for (URI node : nodes) {
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        for (URI node : answeringFirst()) {
+            long leftMillis = Duration.ofNanos(endNanos - System.nanoTime()).toMillis();
+            if (failure != null && leftMillis <= 0) {
+                break;
+            }
             HttpURLConnection connection;
             int status;
             boolean reached = false;
@@ -51,7 +61,7 @@ final class BackupDownload extends BackupSource {
                         node,
                         "/v1/backup",
                         CONNECT_TIMEOUT,
-                        opened -> opened.setReadTimeout((int) Math.min(timeout.toMillis(), Integer.MAX_VALUE)));
+                        opened -> opened.setReadTimeout(Math.clamp(leftMillis, 1, Integer.MAX_VALUE)));
                 reached = true;
                 status = connection.getResponseCode();
             } catch (IOException e) {
@@ -79,6 +89,21 @@ final class BackupDownload extends BackupSource {
             }
         }
         throw failure == null ? new CliFailure(ExitCode.USAGE, "no node to ask") : failure;
+    }
+
+    /** Sorts silent nodes last, because the first one that is asked may take the whole timeout to begin its backup. */
+    private List<URI> answeringFirst() {
+        if (nodes.size() < 2) {
+            return nodes;
+        }
+        Duration wait = Collections.min(List.of(CONNECT_TIMEOUT, timeout.dividedBy(2)));
+        List<Boolean> silent = Parallel.map(
+                nodes,
+                node -> ApiClient.sendOnce(connector, node, Request.get("/q/health/live"), wait)
+                        .isEmpty());
+        return nodes.stream()
+                .sorted(Comparator.comparing(node -> silent.get(nodes.indexOf(node))))
+                .toList();
     }
 
     /** Wraps the response body, so that a broken connection is not reported as a file that can't be written. */

@@ -3,14 +3,11 @@ package io.groupmembership.cli.check;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
-import io.groupmembership.cli.http.Connector;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerAddresses;
 import io.groupmembership.protocol.cluster.PeerId;
-import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,26 +19,20 @@ final class AddressCheck {
 
     private AddressCheck() {}
 
-    /** Skips a server that does not show its configuration to this caller, or is too old to report its address. */
-    static List<Finding> run(Connector connector, List<URI> servers, Duration timeout) {
-        List<RaftState> states = servers.stream()
-                .flatMap(server ->
-                        read(new ApiClient(connector, List.of(server), timeout), "/v1/raft", RaftState.class).stream())
-                .filter(state -> state.self() != null)
-                .toList();
+    /** Skips a node that is too old to report its address. */
+    static List<Finding> run(ApiClient client, List<RaftState> all) {
+        List<RaftState> states =
+                all.stream().filter(state -> state.self() != null).toList();
         if (states.isEmpty()) {
             return List.of();
         }
-        return read(new ApiClient(connector, servers, timeout), ApiPath.NODES + "?consistency=stale", Nodes.class)
-                .map(nodes -> compare(states, nodes.nodes()))
-                .orElse(List.of());
-    }
-
-    private static <T> Optional<T> read(ApiClient client, String path, Class<T> type) {
         try {
-            return Optional.of(client.get(path, type));
+            return compare(
+                    states,
+                    client.get(ApiPath.NODES + "?consistency=stale", Nodes.class)
+                            .nodes());
         } catch (CliFailure e) {
-            return Optional.empty();
+            return List.of();
         }
     }
 

@@ -4,6 +4,7 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.groups.ProblemReport;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
+import io.groupmembership.cli.http.Parallel;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
@@ -20,6 +21,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Checks whether the nodes work, have a majority, survive the next failure, monitor every member, and have room. */
@@ -42,22 +45,61 @@ final class ClusterCheck {
         this.timeout = timeout;
     }
 
+    /** Silent servers may use up half of the timeout, so that the others can still be asked about the cluster. */
     List<Finding> run() {
-        answering = target.servers().stream().filter(this::checkNode).toList();
-        if (!answering.isEmpty()) {
-            checkCluster(new ApiClient(target.connector(), answering, timeout));
-            findings.addAll(AddressCheck.run(target.connector(), answering, timeout));
+        long begunNanos = System.nanoTime();
+        List<NodeCheck.Outcome> outcomes = Parallel.map(
+                target.servers(), server -> new NodeCheck(target.connector(), server, timeout.dividedBy(2)).run());
+        outcomes.forEach(this::record);
+        Optional<Finding> mix = severalClusters(outcomes, one -> one.raft().map(RaftState::clusterId))
+                .or(() -> severalClusters(outcomes, NodeCheck.Outcome::clusterHash));
+        answering = outcomes.stream()
+                .filter(NodeCheck.Outcome::works)
+                .map(NodeCheck.Outcome::server)
+                .toList();
+        if (mix.isPresent()) {
+            findings.add(mix.get());
+        } else if (!answering.isEmpty()) {
+            ApiClient client = ApiClient.ofCommand(
+                    target.connector(), answering, timeout.minusNanos(System.nanoTime() - begunNanos));
+            checkCluster(client);
+            findings.addAll(AddressCheck.run(
+                    client,
+                    outcomes.stream()
+                            .filter(NodeCheck.Outcome::works)
+                            .flatMap(one -> one.raft().stream())
+                            .toList()));
         }
         return List.copyOf(findings);
     }
 
-    private boolean checkNode(URI server) {
-        NodeCheck.Outcome outcome = new NodeCheck(target.connector(), server, timeout).run();
+    private void record(NodeCheck.Outcome outcome) {
         outcome.findings().stream()
                 .filter(finding -> !findings.contains(finding))
                 .forEach(findings::add);
         outcome.raft().ifPresent(state -> states.put(state.nodeId(), state));
-        return outcome.works();
+    }
+
+    /** @param cluster what identifies a server's cluster; empty or blank if that is unknown, or if it has none yet */
+    private static Optional<Finding> severalClusters(
+            List<NodeCheck.Outcome> outcomes, Function<NodeCheck.Outcome, Optional<String>> cluster) {
+        Map<String, List<String>> servers = new LinkedHashMap<>();
+        for (NodeCheck.Outcome outcome : outcomes) {
+            cluster.apply(outcome)
+                    .filter(id -> !id.isEmpty())
+                    .ifPresent(id -> servers.computeIfAbsent(id, _ -> new ArrayList<>())
+                            .add(outcome.server().toString()));
+        }
+        if (servers.size() < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.failed(
+                "the servers belong to " + servers.size() + " different clusters, and each names its own leaders: "
+                        + servers.values().stream()
+                                .map(some -> String.join(", ", some))
+                                .collect(Collectors.joining("; ")),
+                "list the nodes of only one. To make one cluster, run gm nodes form once, and add the other nodes with"
+                        + " empty volumes: gm nodes add"));
     }
 
     private void checkCluster(ApiClient client) {

@@ -2,10 +2,15 @@ package io.groupmembership.cli.check;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.http.ApiClient;
+import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.show.DurationText;
+import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
+import io.groupmembership.client.http.Answer;
+import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.dns.RememberedName;
@@ -34,29 +39,38 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
     /**
      * @param works whether the node is worth asking about the cluster
      * @param raft empty if the node does not tell it
+     * @param clusterHash identifies its cluster, also to a caller that may not read the Raft state
      */
-    record Outcome(boolean works, Optional<RaftState> raft, List<Finding> findings) {}
+    record Outcome(
+            URI server,
+            boolean works,
+            Optional<RaftState> raft,
+            Optional<String> clusterHash,
+            List<Finding> findings) {}
 
     Outcome run() {
+        ApiClient client = ApiClient.ofCommand(connector, List.of(server), timeout);
         // first, because a node with a stuck state machine answers nothing else
-        Optional<RaftState> raft = raftState();
+        Optional<RaftState> raft = raftState(client);
         List<Finding> findings = new ArrayList<>();
         raft.ifPresent(state -> Objects.requireNonNullElse(state.warnings(), List.<String>of())
                 .forEach(warning -> findings.add(warning(state.nodeId(), warning))));
         Optional<Finding> stall = raft.flatMap(NodeCheck::stall);
         if (stall.isPresent()) {
             findings.addFirst(stall.get());
-            return new Outcome(false, raft, findings);
+            return new Outcome(server, false, raft, Optional.empty(), findings);
         }
+        Answer nodes;
         try {
-            var _ = read(ApiPath.NODES + "?consistency=stale", Nodes.class);
+            nodes = ApiErrors.requireSuccess(client.send(Request.get(ApiPath.NODES + "?consistency=stale")));
+            var _ = Json.read(nodes.body(), Nodes.class);
         } catch (CliFailure e) {
             findings.addFirst(failed(e));
-            return new Outcome(false, raft, findings);
+            return new Outcome(server, false, raft, Optional.empty(), findings);
         }
         findings.addFirst(Finding.ok(server + " answers"));
         findings.addAll(1, certificates());
-        return new Outcome(true, raft, findings);
+        return new Outcome(server, true, raft, nodes.header(ClusterHeader.HASH), findings);
     }
 
     /** Converts a node's warning to a finding. Its text ends with what to do, after a colon. */
@@ -95,13 +109,9 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
         }
     }
 
-    private <T> T read(String path, Class<T> type) {
-        return new ApiClient(connector, List.of(server), timeout).get(path, type);
-    }
-
-    private Optional<RaftState> raftState() {
+    private static Optional<RaftState> raftState(ApiClient client) {
         try {
-            return Optional.of(read("/v1/raft", RaftState.class));
+            return Optional.of(client.get("/v1/raft", RaftState.class));
         } catch (CliFailure e) {
             // the caller may lack this right; any other failure happens again with the next request
             return Optional.empty();

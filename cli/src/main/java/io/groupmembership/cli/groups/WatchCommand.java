@@ -128,7 +128,12 @@ public final class WatchCommand extends ApiCommand {
 
     private EventStreamFollower stream(ServerOptions.Target target, Duration outageTimeout) {
         return new EventStreamFollower(
-                target.connector(), target.servers(), outageTimeout, from, invocation.err()::println);
+                target.connector(),
+                target.servers(),
+                servers.timeout(),
+                outageTimeout,
+                from,
+                invocation.err()::println);
     }
 
     /** A hook keeps a balancer's settings up to date, so it outlasts any outage. */

@@ -20,6 +20,11 @@ public final class ApiClient {
     private final Connector connector;
     private final List<URI> servers;
     private final NodeCalls calls;
+    private final Duration timeout;
+    private boolean sharesTimeout;
+
+    /** The time that requests have spent in vain since the last one succeeded. */
+    private Duration wasted = Duration.ZERO;
 
     /**
      * @param servers base URLs, at least one
@@ -32,7 +37,18 @@ public final class ApiClient {
     ApiClient(Connector connector, Transport transport, List<URI> servers, Duration timeout) {
         this.connector = connector;
         this.servers = List.copyOf(servers);
+        this.timeout = timeout;
         this.calls = new NodeCalls(transport, this::servers, timeout, NodeCalls.Retry.WHILE_BUSY);
+    }
+
+    /**
+     * Creates a client for one thread of a command that sends several requests. After a request that no server has
+     * served, the next gets only the rest of the timeout.
+     */
+    public static ApiClient ofCommand(Connector connector, List<URI> servers, Duration timeout) {
+        ApiClient client = new ApiClient(connector, servers, timeout);
+        client.sharesTimeout = true;
+        return client;
     }
 
     public List<URI> servers() {
@@ -45,9 +61,13 @@ public final class ApiClient {
 
     /** Returns the response, success or refusal; throws {@link CliFailure} if no server gave one in time. */
     public Answer send(Request request) {
+        long begunNanos = System.nanoTime();
         try {
-            return calls.send(request);
+            Answer answer = calls.withLimit(timeout.minus(wasted)).send(request);
+            wasted = Duration.ZERO;
+            return answer;
         } catch (NotServedException e) {
+            wasted = sharesTimeout ? wasted.plusNanos(System.nanoTime() - begunNanos) : wasted;
             throw toFailure(request, e.failures());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -27,11 +27,13 @@ public final class EventStreamFollower {
     private final Connector connector;
     private final List<URI> servers;
     private final NodeAddresses addresses;
+    private final Duration timeout;
     private final Duration outageTimeout;
     private final Consumer<String> warnings;
     private String lastEventId;
 
     /**
+     * @param timeout how long all servers together may be silent at the start
      * @param outageTimeout how long all servers may be unavailable before {@link #follow} fails
      * @param lastEventId the event after which to resume; empty to start now
      * @param warnings gets a line for each lost connection
@@ -39,12 +41,14 @@ public final class EventStreamFollower {
     public EventStreamFollower(
             Connector connector,
             List<URI> servers,
+            Duration timeout,
             Duration outageTimeout,
             String lastEventId,
             Consumer<String> warnings) {
         this.connector = connector;
         this.servers = List.copyOf(servers);
         this.addresses = new NodeAddresses(servers, _ -> true);
+        this.timeout = timeout;
         this.outageTimeout = outageTimeout;
         this.lastEventId = lastEventId;
         this.warnings = warnings;
@@ -62,7 +66,8 @@ public final class EventStreamFollower {
      */
     public void follow(Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
             throws InterruptedException {
-        NodeStream stream = new NodeStream(new TimedStreamOpener(connector), addresses, request);
+        NodeStream stream = new NodeStream(
+                new TimedStreamOpener(connector, Math.max(1, addresses.get().size()), timeout), addresses, request);
         stream.follow(new Reader(stream, olderNode, reader));
     }
 

@@ -25,19 +25,27 @@ final class TimedStreamOpener implements NodeStream.Opener {
 
     private final Connector connector;
 
-    /** It is long at the start, when a command gives up after one round. It doubles with each failure to resume. */
-    private Duration headerTimeout = NodeStream.SILENCE_LIMIT;
+    /** How many attempts are left of the first round, after which a command may give up. */
+    private int firstAttempts;
 
-    TimedStreamOpener(Connector connector) {
+    /** After the first round, it doubles with each failure. */
+    private Duration headerTimeout;
+
+    /** @param timeout for the first round, in which each of the servers gets an equal share */
+    TimedStreamOpener(Connector connector, int servers, Duration timeout) {
         this.connector = connector;
+        firstAttempts = servers;
+        headerTimeout = timeout.dividedBy(servers);
     }
 
     @Override
     public Opened open(URI node, Request request, Duration silenceTimeout) throws IOException {
         Duration timeout = headerTimeout;
-        headerTimeout = timeout.compareTo(silenceTimeout) < 0 ? timeout.multipliedBy(2) : timeout;
+        firstAttempts = Math.max(0, firstAttempts - 1);
+        headerTimeout = firstAttempts == 0 && timeout.compareTo(silenceTimeout) < 0 ? timeout.multipliedBy(2) : timeout;
         Opened opened = runWithin(timeout, () -> connector.open(node, request, silenceTimeout));
         headerTimeout = opened.status() == 200 ? RESUME_TIMEOUT : timeout;
+        firstAttempts = opened.status() == 200 ? 0 : firstAttempts;
         Duration idleTimeout = opened.idleTimeout(silenceTimeout);
         return new Opened(opened.status(), opened.headers(), new FilterInputStream(opened.body()) {
             @Override

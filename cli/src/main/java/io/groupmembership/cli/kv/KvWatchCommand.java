@@ -84,7 +84,13 @@ public final class KvWatchCommand extends KeyCommand {
         if (invocation.out() instanceof StandardOutput standardOutput) {
             standardOutput.exitWhenPipeCloses();
         }
-        new EventStreamFollower(target.connector(), target.servers(), OUTAGE_TIMEOUT, "", invocation.err()::println)
+        new EventStreamFollower(
+                        target.connector(),
+                        target.servers(),
+                        servers.timeout(),
+                        OUTAGE_TIMEOUT,
+                        "",
+                        invocation.err()::println)
                 .follow(request.query("watch", "true"), KvWatchCommand::olderNode, this::onEvent);
         return ExitCode.OK;
     }

@@ -5,6 +5,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.Connector;
+import io.groupmembership.cli.http.Parallel;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
@@ -20,9 +21,13 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 
 /** Sends requests to the admin ports of nodes, each only once. */
 final class AdminApi {
@@ -36,6 +41,9 @@ final class AdminApi {
 
     private final Connector connector;
 
+    /** Why nodes that run have refused the last request for their state, such as for a wrong certificate. */
+    private final Map<URI, String> refusals = new ConcurrentSkipListMap<>();
+
     AdminApi(Connector connector) {
         this.connector = connector;
     }
@@ -47,11 +55,28 @@ final class AdminApi {
 
     /** The node's own state; empty if it does not answer with one. */
     Optional<RaftState> state(URI node) {
+        refusals.remove(node);
         try {
             return Optional.of(requiredState(node));
         } catch (CliFailure e) {
+            if (e.exitCode() != ExitCode.UNAVAILABLE) {
+                refusals.put(node, e.line());
+            }
             return Optional.empty();
         }
+    }
+
+    /** Asks the nodes at once. Returns the states of those that answer, in their order. */
+    Map<URI, RaftState> states(Collection<URI> nodes) {
+        Map<URI, RaftState> states = new LinkedHashMap<>();
+        Parallel.map(nodes, node -> Map.entry(node, state(node)))
+                .forEach(answer -> answer.getValue().ifPresent(state -> states.put(answer.getKey(), state)));
+        return states;
+    }
+
+    /** The reasons of the nodes that have refused the last request for their state, to append to a message. */
+    String refusals() {
+        return refusals.values().stream().distinct().map(line -> "; " + line).collect(Collectors.joining());
     }
 
     /** @throws CliFailure with the reason, if the node does not answer with its state */

@@ -100,6 +100,7 @@ final class ChangeExecutor {
                         + observer.silentLinks().stream()
                                 .map(line -> "; " + line)
                                 .collect(Collectors.joining())
+                        + api.refusals()
                         + "; run the same command again to continue");
     }
 

@@ -44,28 +44,29 @@ final class ChangeObserver {
      * @throws CliFailure if no node answers at all
      */
     Optional<Result> observe() throws IOException {
-        Map<URI, RaftState> answers = new HashMap<>();
         Set<URI> known =
                 new LinkedHashSet<>(hosting.nodes().stream().map(api::url).toList());
-        known.forEach(node -> api.state(node).ifPresent(state -> answers.put(node, state)));
+        Map<URI, RaftState> answers = api.states(known);
         if (answers.isEmpty()) {
             throw new CliFailure(
                     ExitCode.UNAVAILABLE,
                     "no node answers at its admin port: "
-                            + known.stream().map(URI::getAuthority).collect(Collectors.joining(", ")));
+                            + known.stream().map(URI::getAuthority).collect(Collectors.joining(", ")) + api.refusals());
         }
         // these nodes may know others
         Set<RaftState.Peer> others = answers.values().stream()
                 .flatMap(state -> state.peers().stream())
                 .collect(Collectors.toSet());
+        Map<URI, RaftState> found = api.states(others.stream()
+                .map(peer -> api.url(NodePorts.adminApi(peer)))
+                .filter(node -> !known.contains(node))
+                .collect(Collectors.toSet()));
         for (RaftState.Peer peer : others) {
             URI node = api.url(NodePorts.adminApi(peer));
-            if (!known.contains(node)) {
-                // a node of another cluster may have that address by now
-                api.state(node)
-                        .filter(state -> state.peerId().equals(peer.peerId()))
-                        .ifPresent(state -> answers.put(node, state));
-            }
+            // a node of another cluster may have that address by now
+            Optional.ofNullable(found.get(node))
+                    .filter(state -> state.peerId().equals(peer.peerId()))
+                    .ifPresent(state -> answers.put(node, state));
         }
         silentLinks = silentLinks(answers.values());
         Optional<Map.Entry<URI, RaftState>> leader = answers.entrySet().stream()

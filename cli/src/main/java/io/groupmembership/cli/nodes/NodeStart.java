@@ -3,12 +3,15 @@ package io.groupmembership.cli.nodes;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.Parallel;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -43,19 +46,21 @@ final class NodeStart {
     }
 
     private static Optional<RaftState> firstState(AdminApi api, List<URI> nodes) {
-        Optional<CliFailure> lasting = Optional.empty();
-        for (URI node : nodes) {
+        Queue<CliFailure> lasting = new ConcurrentLinkedQueue<>();
+        List<Optional<RaftState>> states = Parallel.map(nodes, node -> {
             try {
                 return Optional.of(api.requiredState(node));
             } catch (CliFailure e) {
                 if (e.exitCode() != ExitCode.UNAVAILABLE) {
-                    lasting = Optional.of(e);
+                    lasting.add(e);
                 }
+                return Optional.empty();
             }
+        });
+        Optional<RaftState> first = states.stream().flatMap(Optional::stream).findFirst();
+        if (first.isEmpty() && !lasting.isEmpty()) {
+            throw lasting.remove();
         }
-        if (lasting.isPresent()) {
-            throw lasting.get();
-        }
-        return Optional.empty();
+        return first;
     }
 }

@@ -36,7 +36,7 @@ public final class ServerOptions {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = DurationText.class,
-            description = "Time limit of the command, including all attempts (default 10s).")
+            description = "How long to wait for an answer, including all attempts (default 10s).")
     private Duration timeout = Duration.ofSeconds(10);
 
     @ArgGroup(validate = false, order = 90, heading = TlsOptions.HEADING)
@@ -58,7 +58,7 @@ public final class ServerOptions {
 
     public ApiClient client(Invocation invocation) {
         Target target = target(invocation);
-        return new ApiClient(target.connector(), target.servers(), timeout);
+        return ApiClient.ofCommand(target.connector(), target.servers(), timeout);
     }
 
     /**

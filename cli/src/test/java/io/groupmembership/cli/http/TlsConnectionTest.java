@@ -362,4 +362,13 @@ final class TlsConnectionTest {
         return ApiClient.sendOnce(connector, URI.create(server.url()), Request.get("/"), Duration.ofSeconds(4))
                 .isPresent();
     }
+
+    @Test
+    void aChangeOfTheNodesSaysWhyTlsFails() throws Exception {
+        try (CannedServer server = server()) {
+            GmRun run = run("nodes", "remove", "node-2", "--admin", server.address(), "--ca", ca("other"));
+
+            assertThat(run.err()).contains("no node answers at its admin port", ca("other"));
+        }
+    }
 }

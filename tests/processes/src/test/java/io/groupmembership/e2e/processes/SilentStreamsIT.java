@@ -79,7 +79,7 @@ class SilentStreamsIT {
 
     private static void followAsGmWatch(List<URI> nodes, Group group, List<String> events) {
         try {
-            new EventStreamFollower(Connector.PLAIN, nodes, TIMEOUT, "", _ -> {})
+            new EventStreamFollower(Connector.PLAIN, nodes, TIMEOUT, TIMEOUT, "", _ -> {})
                     .follow(Request.get(group.path() + "?watch=true"), event -> events.add(event.data()));
         } catch (InterruptedException e) {
             // the test has ended
