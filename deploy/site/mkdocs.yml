@@ -41,6 +41,7 @@ nav:
       - Run a worker in one place: docs/singleton-worker.md
       - Run a command: docs/commands.md
       - Stop options: docs/stopping.md
+      - A Redis pair: docs/redis.md
       - Cron jobs: docs/cron.md
       - Load balancers: docs/balancers.md
       - Maintain a machine: docs/maintenance.md
