@@ -89,6 +89,8 @@ nav:
       - GM node settings: docs/reference/node-settings.md
       - Operator settings: docs/reference/operator-settings.md
       - Metrics: docs/reference/metrics.md
+      - Times and bounds: docs/reference/timing.md
+      - Permissions: docs/reference/permissions.md
       - The heartbeat protocol: docs/heartbeat.md
       - Changelog: CHANGELOG.md
   - Evaluate:

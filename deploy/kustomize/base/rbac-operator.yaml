@@ -1,4 +1,4 @@
-# The rights of the controller; docs/install-operator.md gives the reason for each, and policy-operator.yaml narrows some.
+# The rights of the controller; docs/reference/permissions.md gives the reason for each, and policy-operator.yaml narrows some.
 # This role is for every namespace that has members or clusters.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -27,7 +27,7 @@ final class PermissionsTest {
     }
 
     private static List<String> ofManual() throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../docs/install-operator.md")).stream()
+        List<String> rows = Files.readAllLines(Path.of("../docs/reference/permissions.md")).stream()
                 .dropWhile(line -> !line.equals(HEADER))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))

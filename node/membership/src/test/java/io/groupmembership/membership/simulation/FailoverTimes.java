@@ -5,7 +5,7 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.lease.Drift;
 import java.util.Optional;
 
-/** The times and the exceptions of "Somebody does the work" in docs/guarantees.md. Change both together. */
+/** The times in docs/guarantees.md, and the exceptions in docs/reference/timing.md. Change both together. */
 final class FailoverTimes {
     static final long JOIN_NANOS = 30 * World.SECOND;
 
