@@ -26,6 +26,7 @@ nav:
       - How it works: docs/concepts.md
       - On Kubernetes: docs/kubernetes.md
       - Run only on the leader: docs/leader-only.md
+      - A checklist for production: docs/production.md
       - Guarantees: docs/guarantees.md
       - All pages: docs/index.md
   - Run pods:
@@ -48,6 +49,7 @@ nav:
   - Write code:
       - Elect a leader: docs/elect-a-leader.md
       - Shards: docs/shards.md
+      - Keys: docs/keys.md
       - Java: docs/clients.md
       - Spring Boot: docs/spring.md
       - Python: docs/python.md
@@ -84,7 +86,7 @@ nav:
       - Annotations: docs/reference/annotations.md
       - Custom resources: docs/reference/resources.md
       - Reasons of conditions and events: docs/reference/reasons.md
-      - The HTTP API and key-value store: docs/api.md
+      - The HTTP API: docs/api.md
       - HTTP operations: docs/reference/http.md
       - GM node settings: docs/reference/node-settings.md
       - Operator settings: docs/reference/operator-settings.md

@@ -87,6 +87,9 @@ final class CommandLineRules {
                         : e.getSuggestions().stream().findFirst())
                 .map(name -> ": did you mean " + name + "?")
                 .orElse("");
+        if (word.equals("evict") && e.getCommandLine().getParent() == null) {
+            suggestion = ": did you mean leave?";
+        }
         boolean takesValues =
                 !e.getCommandLine().getCommandSpec().positionalParameters().isEmpty();
         if (option) {

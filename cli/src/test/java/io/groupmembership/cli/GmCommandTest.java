@@ -370,4 +370,9 @@ final class GmCommandTest {
         }
         assertThat(help).contains("Exit status").doesNotContain("train", "rehearse");
     }
+
+    @Test
+    void evictPointsToLeave() {
+        assertThat(GmRun.of("", "evict", "jobs", "a").err()).contains("no such command: 'evict': did you mean leave?");
+    }
 }

@@ -206,6 +206,7 @@ final class KubernetesCheck {
         checkClusters();
         findings.addAll(new GroupCheck(kubectl).run(Instant.now()));
         new PodCheck(kubectl, findings).run();
+        findings.addAll(new ProductionCheck(kubectl).run());
     }
 
     private void checkDeployment(String name) {

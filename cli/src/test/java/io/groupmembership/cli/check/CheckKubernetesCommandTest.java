@@ -256,4 +256,23 @@ final class CheckKubernetesCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
         assertThat(run.out()).startsWith("failed   kubectl version -o json: The connection to the server was refused");
     }
+
+    @Test
+    void missingItemsOfTheChecklistAreNamedWithoutAFailure() throws IOException {
+        givenAHealthyInstallation();
+        answer("get-gmc", "shop|demo|1||2|tls open\ngood|demo|3|groupmembership||tls kubernetes\n");
+        answer("get-cronjobs", "good|groupmembership-backup\nshop|\n");
+        answer("get-poddisruptionbudgets", "good|\nshop|demo\n");
+        answer("get-pod", "shop|web|\nshop|web|none\ngood|web|joined\n");
+        answer("get-clusterrolebindings", "groupmembership-operator-hosting\n");
+
+        GmRun run = check();
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(run.out())
+                .contains("missing for production: three GM nodes for shop/demo; a PriorityClass for shop/demo;"
+                        + " CPU without a limit for shop/demo; TLS and access control for shop/demo; a nightly backup"
+                        + " for shop/demo; readiness: joined for shop/web; a PodDisruptionBudget for shop/web;"
+                        + " clusterNamespaces for the operator\n");
+    }
 }

@@ -51,7 +51,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "pass-through",
                     "`\"true\"`",
-                    "The application may [read other groups and use keys](../clients.md#on-kubernetes) through its"
+                    "The application may [read other groups and use keys](../keys.md#on-kubernetes) through its"
                             + " sidecar."),
             new AnnotationDescription(
                     "run",

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.groupmembership.testing.DocsExampleFile;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -372,6 +373,16 @@ class HelmIT {
                 .isTrue();
         assertThat(objects(system(pulls, "--kube-version", "1.29.8-eks-1"))).isEqualTo(expected);
         assertThat(manifests).isEqualTo(expected);
+    }
+
+    @Test
+    void theValuesOfTheChecklistForProductionTakeEffect(@TempDir Path directory) throws IOException {
+        Path values = DocsExampleFile.save(Kubernetes.HOME.resolve("docs/production.md"), "values.yaml", directory);
+
+        String yaml = system("-f", values.toString());
+
+        assertThat(bindings(yaml, "groupmembership-operator-hosting")).containsExactly("RoleBinding default");
+        assertThat(yaml).contains("PrometheusRule", "demo-metrics-tls");
     }
 
     /** Kind and namespace of each binding of a role. */

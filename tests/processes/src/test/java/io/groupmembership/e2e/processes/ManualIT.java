@@ -62,10 +62,11 @@ class ManualIT {
         Terminal terminal = terminal(machine);
         // the next page starts the same listener
         terminal.type(new ManualCommand("pkill -f http.server", ""));
-        for (String heading : List.of("Members", "Keys")) {
-            for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("api.md"), heading)) {
-                terminal.type(block);
-            }
+        for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("api.md"), "Members")) {
+            terminal.type(block);
+        }
+        for (List<ManualCommand> block : ManualCommand.below(DOCS.resolve("keys.md"), "Over HTTP")) {
+            terminal.type(block);
         }
 
         terminal.type(new ManualCommand("./gm kv put greeting hello", "greeting: version 1"));
