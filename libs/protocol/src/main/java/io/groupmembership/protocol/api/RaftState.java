@@ -50,10 +50,6 @@ public record RaftState(
         @Nullable List<Limit> limits,
         @Nullable Integer awaitedPeers,
         @Nullable List<String> warnings) {
-    /** The warning of a node that can admit no pod. */
-    public static final String TOKEN_REFUSED =
-            "the Kubernetes API server refuses this node's own token, so no pod can join through it";
-
     public RaftState {
         // a node of an older version does not send it
         silentPeers = silentPeers == null ? List.of() : silentPeers;

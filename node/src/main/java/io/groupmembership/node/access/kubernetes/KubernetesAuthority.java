@@ -9,7 +9,6 @@ import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.ExpiringCache;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
-import io.groupmembership.protocol.api.RaftState;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +25,10 @@ import java.util.regex.Pattern;
  * label. Answers are cached for ten seconds, refusals for three, and failures to get an answer for one.
  */
 public final class KubernetesAuthority implements AccessAuthority {
+    /** The operator looks for the words before the comma. */
+    private static final String TOKEN_REFUSED =
+            "the Kubernetes API server refuses this node's own token, so no pod can join through it";
+
     private static final Duration ALLOWED_TTL = Duration.ofSeconds(10);
     private static final Duration REFUSED_TTL = Duration.ofSeconds(3);
     private static final Duration UNKNOWN_TTL = Duration.ofSeconds(1);
@@ -114,7 +117,7 @@ public final class KubernetesAuthority implements AccessAuthority {
 
     @Override
     public List<String> warnings() {
-        return server.refusesToken() ? List.of(RaftState.TOKEN_REFUSED) : List.of();
+        return server.refusesToken() ? List.of(TOKEN_REFUSED) : List.of();
     }
 
     @Override

@@ -39,7 +39,8 @@ public record NodeObservation(
 
     /** The node reports that the API server refuses its own token. */
     public boolean hasRefusedToken() {
-        return state.map(RaftState::warnings).orElse(List.of()).contains(RaftState.TOKEN_REFUSED);
+        return state.map(RaftState::warnings).orElse(List.of()).stream()
+                .anyMatch(warning -> warning.startsWith("the Kubernetes API server refuses this node's own token"));
     }
 
     /** The node answered, and its volume does not belong to a cluster yet. */
