@@ -6,10 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -50,6 +53,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -160,13 +164,7 @@ class ClusterLifecycleTest {
         form(3);
         List<String> pvcs = controller.pvcUids();
         List<String> peers = nodes.peerIds();
-        Resource<HasMetadata> object = new NodeManifests(cluster().get(), new DefaultImage("node:1"), false)
-                .allNamedObjects()
-                .filter(one ->
-                        name.equals(one.getKind() + "/" + one.getMetadata().getName()))
-                .<Resource<HasMetadata>>map(kubernetes::resource)
-                .findFirst()
-                .orElseThrow();
+        Resource<HasMetadata> object = ownedObject(name);
         JsonNode before = contents(object.get());
         restartsOperator = true;
 
@@ -189,9 +187,91 @@ class ClusterLifecycleTest {
         }
     }
 
+    enum Repair {
+        RESTORED,
+        GENERATED,
+        NONE
+    }
+
+    /** Users may change the secrets of the heartbeats, and nothing can replace the cluster's identity. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        ConfigMap/groupmembership-ca.shop.demo, DELETED, RESTORED
+        ConfigMap/groupmembership-ca.shop.demo, EDITED,  RESTORED
+        Secret/demo-ca,                         DELETED, GENERATED
+        Secret/demo-ca,                         EDITED,  GENERATED
+        Secret/demo-node-tls,                   DELETED, GENERATED
+        Secret/demo-node-tls,                   EDITED,  GENERATED
+        Secret/demo-operator-tls,               DELETED, GENERATED
+        Secret/demo-operator-tls,               EDITED,  GENERATED
+        Secret/demo-metrics-tls,                DELETED, GENERATED
+        Secret/demo-metrics-tls,                EDITED,  GENERATED
+        Secret/demo-heartbeat,                  DELETED, GENERATED
+        Secret/demo-heartbeat,                  EDITED,  NONE
+        Secret/demo-identity,                   DELETED, NONE
+        """)
+    void aSecretOrBundleFollowsItsOwnRuleWithAndWithoutAMajority(String name, Damage damage, Repair repair)
+            throws Exception {
+        form(3);
+        List<String> pvcs = controller.pvcUids();
+        List<String> peers = nodes.peerIds();
+        Resource<HasMetadata> object = ownedObject(name);
+        JsonNode original = contents(object.get());
+        restartsOperator = true;
+
+        for (boolean hasMajority : List.of(true, false)) {
+            if (!hasMajority) {
+                controller.disconnect(1);
+                controller.disconnect(2);
+            }
+            JsonNode before = contents(object.get());
+            switch (damage) {
+                case DELETED -> object.delete();
+                case EDITED -> object.edit(ClusterLifecycleTest::edit);
+            }
+            JsonNode damaged = contents(object.get());
+            assertThat(damaged).isNotEqualTo(original);
+            // as after a restart, the operator checks the certificates at once
+            connections.clusters().forEach(connections::forget);
+
+            takeTurns(3);
+
+            JsonNode after = contents(object.get());
+            switch (repair) {
+                case RESTORED -> assertThat(after).isEqualTo(original);
+                case GENERATED -> assertThat(after).isNotEqualTo(before).isNotEqualTo(damaged);
+                case NONE -> assertThat(after).isEqualTo(damaged);
+            }
+            assertThat(controller.pvcUids()).isEqualTo(pvcs);
+            assertThat(nodes.peerIds()).isEqualTo(peers);
+        }
+    }
+
+    /** @param name as in {@code Service/demo} */
+    private Resource<HasMetadata> ownedObject(String name) {
+        return new NodeManifests(cluster().get(), new DefaultImage("node:1"), false)
+                .allNamedObjects()
+                .filter(one ->
+                        name.equals(one.getKind() + "/" + one.getMetadata().getName()))
+                .<Resource<HasMetadata>>map(kubernetes::resource)
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static HasMetadata edit(HasMetadata object) {
         switch (object) {
-            case StatefulSet set -> set.getSpec().setReplicas(1);
+            case StatefulSet set -> {
+                set.getSpec().setReplicas(1);
+                set.getSpec().getUpdateStrategy().setType("RollingUpdate");
+                set.getSpec().getTemplate().getMetadata().getLabels().remove(ApiGroup.MANAGED_BY_LABEL);
+                PodSpec pod = set.getSpec().getTemplate().getSpec();
+                pod.setServiceAccountName("default");
+                pod.getNodeSelector().put("kubernetes.io/os", "windows");
+                pod.getContainers().getFirst().setImage("other:1");
+                pod.getContainers().getFirst().setReadinessProbe(null);
+            }
+            case Secret secret -> secret.setData(Map.of("other", "b3RoZXI="));
+            case ConfigMap map -> map.setData(Map.of("ca.crt", "other"));
             case Service service -> service.getSpec().getSelector().put(ClusterNames.CLUSTER_LABEL, "other");
             case PodDisruptionBudget budget -> budget.getSpec().setMaxUnavailable(new IntOrString(3));
             case ServiceAccount account -> account.setAutomountServiceAccountToken(true);
