@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.groupmembership.testing.Needs;
-import java.util.List;
-import java.util.Locale;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The default cluster meets what platforms and their teams ordinarily do. Prints for how long nobody worked. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -28,6 +29,23 @@ class EverydayEventsIT {
               allocatable: {cpu: 16, memory: 64Gi, pods: 110}
               capacity: {cpu: 16, memory: 64Gi, pods: 110}
               conditions: [{type: Ready, status: "True"}]
+            """;
+
+    /** An account that is a hook, and a migration that outlasts the GM nodes' cache of tokens. */
+    private static final String HOOKS = """
+            apiVersion: v1
+            kind: ServiceAccount
+            metadata: {name: app, annotations: {helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "-1"}}
+            ---
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: migration, annotations: {helm.sh/hook: pre-upgrade}}
+            spec:
+              template:
+                spec:
+                  serviceAccountName: app
+                  restartPolicy: Never
+                  containers: [{name: migration, image: APPLICATION_IMAGE, command: [sleep, "20"]}]
             """;
 
     private final Kubernetes kubernetes = Kubernetes.get();
@@ -59,7 +77,7 @@ class EverydayEventsIT {
 
     @Test
     void theLeadMovesAfterTheApplicationsAccountWasRecreated() {
-        measure("the application's account is recreated, and the command exits", () -> {
+        writers.measure("the application's account is recreated, and the command exits", () -> {
             recreateApplicationsAccount();
             String leader = writers.last().pod();
             writers.kill(leader, "-KILL $writer");
@@ -69,13 +87,54 @@ class EverydayEventsIT {
         namespace.await(
                 "the Group has the cause and the remedy",
                 () -> namespace.group(WriterPods.GROUP).toString().contains("ServiceAccount was deleted or recreated"));
+        namespace.await(
+                "the new leader is ready",
+                () -> namespace
+                        .group(WriterPods.GROUP)
+                        .at("/status/state")
+                        .asText()
+                        .equals("Degraded"));
         System.out.println(namespace.kubectl("get", "groups", "-o", "wide"));
-        measure("a rollout of these pods", this::rollOut);
+        writers.measure("a rollout of these pods", writers::rollOut);
+    }
+
+    @Test
+    void helmUpgradesAChartWhoseAccountIsAHook(@TempDir Path directory) throws IOException {
+        Path chart = directory.resolve("chart");
+        Path templates = Files.createDirectories(chart.resolve("templates"));
+        Files.writeString(chart.resolve("Chart.yaml"), "{apiVersion: v2, name: writers, version: 1.0.0}");
+        String pods = WriterPods.MANIFEST
+                .replace("      volumes:", "      serviceAccountName: app\n      volumes:")
+                .replace("      annotations:", "      annotations:\n        revision: '{{ .Release.Revision }}'");
+        Files.writeString(
+                templates.resolve("all.yaml"),
+                (HOOKS + "---\n" + pods).replace("APPLICATION_IMAGE", kubernetes.applicationImage()));
+        Path kubeconfig = Workstation.of(kubernetes, directory).kubeconfig();
+        try (Namespace team = new Namespace("hooks")) {
+            Runnable upgrade = () -> new Helm()
+                    .run(
+                            "upgrade",
+                            "--install",
+                            "--wait",
+                            "--kubeconfig=" + kubeconfig,
+                            "--namespace=" + team.name(),
+                            "writers",
+                            chart.toString());
+            team.apply(Manifests.cluster("demo", 1)).awaitReady("demo", 1);
+            WriterPods released = new WriterPods(team, upgrade);
+
+            released.measure("helm upgrade --wait of a chart whose account is a hook", () -> {
+                upgrade.run();
+                released.awaitOnlyCurrentPods();
+            });
+
+            assertThat(team.kubectl("logs", "demo-0")).contains("ServiceAccount was deleted or recreated");
+        }
     }
 
     @Test
     void theNodesAreReplacedAfterTheirAccountWasRecreated() {
-        measure("the GM nodes' account is deleted, and then a rollout", () -> {
+        writers.measure("the GM nodes' account is deleted, and then a rollout", () -> {
             namespace.kubectl("annotate", "gmc/demo", "groupmembership.io/paused=true");
             namespace.kubectl("delete", "serviceaccount/demo-node");
             namespace.awaitClusterCondition("demo", "Ready", "^False TokenRefused: .*demo-0, demo-1, demo-2");
@@ -85,13 +144,13 @@ class EverydayEventsIT {
 
             namespace.kubectl("annotate", "gmc/demo", "groupmembership.io/paused-");
             namespace.awaitReady("demo", 3);
-            rollOut();
+            writers.rollOut();
         });
     }
 
     @Test
     void aStatefulSetThatWasScaledBelowItsMajorityComesBack() {
-        measure("the StatefulSet is scaled to one", () -> {
+        writers.measure("the StatefulSet is scaled to one", () -> {
             namespace.kubectl("scale", "statefulset/demo", "--replicas=1");
             namespace.awaitClusterCondition("demo", "Ready", "^False");
             namespace.awaitReady("demo", 3);
@@ -149,37 +208,5 @@ class EverydayEventsIT {
                 () -> namespace
                         .kubectl("logs", "--selector=groupmembership.io/cluster=demo", "--tail=-1")
                         .contains("token is invalid"));
-    }
-
-    private void rollOut() {
-        namespace.kubectl("rollout", "restart", "deployment/writers");
-        namespace.kubectl("rollout", "status", "deployment/writers", Namespace.TIMEOUT_OPTION);
-        namespace.await(
-                "only the new pods are members",
-                () -> namespace.view("demo", WriterPods.GROUP).findValuesAsText("memberId").stream()
-                        .sorted()
-                        .toList()
-                        .equals(namespace.pods("app", "writers").stream()
-                                .map(pod -> pod.getMetadata().getName())
-                                .sorted()
-                                .toList()));
-    }
-
-    /** Asserts that somebody works again afterwards, and that no two leaders have worked at once. */
-    private void measure(String event, Runnable steps) {
-        writers.forget();
-        long token = writers.last().token();
-        double began = PodTimer.uptime();
-        steps.run();
-        double ended = PodTimer.uptime();
-        namespace.await("somebody writes", () -> writers.last().seconds() > ended);
-
-        List<WriterPods.Line> lines = writers.since(token);
-        assertThat(lines).extracting(WriterPods.Line::token).isNotEmpty().isSorted();
-        double idle = IntStream.range(1, lines.size())
-                .mapToDouble(i -> lines.get(i).seconds() - lines.get(i - 1).seconds())
-                .max()
-                .orElseThrow();
-        System.out.printf(Locale.ROOT, "| %s | took %.0f s | longest gap %.1f s |%n", event, ended - began, idle);
     }
 }

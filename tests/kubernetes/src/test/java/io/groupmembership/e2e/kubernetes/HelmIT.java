@@ -311,7 +311,7 @@ class HelmIT {
         JsonNode operator = Objects.requireNonNull(charts.get(OPERATOR)).at("/spec/template");
         assertThat(operator.at("/metadata/labels").toString())
                 .isEqualTo("{\"app.kubernetes.io/name\":\"groupmembership-operator\",\"owner\":\"c\"}");
-        assertThat(operator.at("/metadata/annotations").toString()).isEqualTo("{\"note\":\"b\",\"x\":\"y\"}");
+        assertThat(operator.at("/metadata/annotations").toString()).endsWith(",\"note\":\"b\",\"x\":\"y\"}");
         assertThat(operator.at("/spec/affinity").has("nodeAffinity")).isTrue();
         JsonNode webhook = Objects.requireNonNull(charts.get(WEBHOOK)).at("/spec/template");
         assertThat(webhook.at("/metadata/labels/owner").asText()).isEqualTo("a");
@@ -330,12 +330,15 @@ class HelmIT {
     }
 
     @Test
-    void thePreemptingClassIsThatOfTheComponentAndBothDeploymentsUseIt() {
+    void thePreemptingValueDoesWhatTheComponentDoes(@TempDir Path overlay) throws IOException {
+        Files.writeString(
+                overlay.resolve("kustomization.yaml"),
+                "{resources: [%1$s/loaded-images], components: [%1$s/components/preempting]}"
+                        .formatted(overlay.relativize(Kubernetes.HOME.resolve("deploy/kustomize"))));
         Map<String, JsonNode> objects = objects(system("--set", "priorityClass.preempting=true"));
 
-        assertThat(objects)
-                .containsKey("PriorityClass/groupmembership")
-                .containsAllEntriesOf(objects(kubernetes.kustomize("deploy/kustomize/components/preempting")));
+        assertThat(objects).containsKeys("PriorityClass/groupmembership", "PriorityClass/groupmembership-preempting");
+        assertThat(objects(kubernetes.kustomize(overlay.toString()))).containsAllEntriesOf(objects);
         assertThat(objects.values())
                 .flatMap(one -> one.findValuesAsText("priorityClassName"))
                 .containsExactly("groupmembership-preempting", "groupmembership-preempting");

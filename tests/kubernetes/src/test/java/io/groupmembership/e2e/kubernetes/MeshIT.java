@@ -1,7 +1,6 @@
 package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.e2e.kubernetes.ProxyInjector.Mesh;
@@ -28,18 +27,7 @@ class MeshIT {
     }
 
     private void deploy(Mesh mesh, boolean beforeOurs) throws Exception {
-        Kubernetes kubernetes = Kubernetes.get();
-        assumeTrue(kubernetes.server().isPresent(), "this Kubernetes may not reach this machine");
-        String gateway = Kubernetes.docker(
-                        "inspect",
-                        "-f",
-                        "{{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}",
-                        kubernetes.server().orElseThrow().containerId())
-                .strip();
-        var account = namespace.client().serviceAccounts().inNamespace(namespace.name());
-        namespace.await("pods can be created", () -> account.withName("default").get() != null);
-        try (var _ = new ProxyInjector(kubernetes, namespace.name(), gateway, mesh, beforeOurs)) {
-            namespace.await("the mesh's webhook is called", () -> dryRunPod().contains(mesh.proxy));
+        try (var _ = new OtherWebhook(namespace, beforeOurs, new ProxyInjector(mesh)::inject)) {
             namespace.apply(Manifests.cluster("demo", 1));
             namespace.awaitReady("demo", 1);
             namespace.apply(Manifests.deployment("shop", "payments", PODS));
@@ -47,10 +35,6 @@ class MeshIT {
         }
         assertThat(namespace.kubectl("get", "pod", "demo-0", "-o", "jsonpath={.spec.containers[*].name}"))
                 .isEqualTo("node");
-    }
-
-    private String dryRunPod() {
-        return namespace.kubectl("run", "trial", "--image=unused", "--dry-run=server", "-o", "json");
     }
 
     private List<String> runs() {

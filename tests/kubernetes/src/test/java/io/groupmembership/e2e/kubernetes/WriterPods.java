@@ -1,6 +1,10 @@
 package io.groupmembership.e2e.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Three pods whose command appends a line to one shared file every 50 ms, and knows nothing about leaders. It is a
@@ -9,7 +13,7 @@ import java.util.List;
 final class WriterPods {
     static final String GROUP = "writers";
 
-    private static final String MANIFEST =
+    static final String MANIFEST =
             """
             apiVersion: v1
             kind: PersistentVolumeClaim
@@ -70,8 +74,13 @@ final class WriterPods {
     private long firstLine = 1;
 
     WriterPods(Namespace namespace) {
+        this(namespace, () -> namespace.apply(MANIFEST));
+    }
+
+    /** @param install creates the objects of {@link #MANIFEST} */
+    WriterPods(Namespace namespace, Runnable install) {
         this.namespace = namespace;
-        namespace.apply(MANIFEST);
+        install.run();
         namespace.awaitMembers(GROUP, 3);
         String volume = namespace.kubectl("get", "pvc", "lines", "-o", "jsonpath={.spec.volumeName}");
         directory = kubernetes.kubectl("get", "pv", volume, "-o", "jsonpath={.spec.local.path}");
@@ -121,5 +130,42 @@ final class WriterPods {
                 "sh",
                 "-c",
                 ". /data/pids; (sleep 0.3; kill " + arguments + ") >/dev/null 2>&1 &");
+    }
+
+    void rollOut() {
+        namespace.kubectl("rollout", "restart", "deployment/writers");
+        namespace.kubectl("rollout", "status", "deployment/writers", Namespace.TIMEOUT_OPTION);
+        awaitOnlyCurrentPods();
+    }
+
+    /** Waits until the members in the cluster {@code demo} are the pods that are not being deleted. */
+    void awaitOnlyCurrentPods() {
+        namespace.await(
+                "only the current pods are members",
+                () -> namespace.view("demo", GROUP).findValuesAsText("memberId").stream()
+                        .sorted()
+                        .toList()
+                        .equals(namespace.pods("app", "writers").stream()
+                                .map(pod -> pod.getMetadata().getName())
+                                .sorted()
+                                .toList()));
+    }
+
+    /** Prints the longest gap in the work. Asserts that the work goes on, and that no two leaders have worked at once. */
+    void measure(String event, Runnable steps) {
+        forget();
+        long token = last().token();
+        double began = PodTimer.uptime();
+        steps.run();
+        double ended = PodTimer.uptime();
+        namespace.await("somebody writes", () -> last().seconds() > ended);
+
+        List<Line> lines = since(token);
+        assertThat(lines).extracting(Line::token).isNotEmpty().isSorted();
+        double idle = IntStream.range(1, lines.size())
+                .mapToDouble(i -> lines.get(i).seconds() - lines.get(i - 1).seconds())
+                .max()
+                .orElseThrow();
+        System.out.printf(Locale.ROOT, "| %s | took %.0f s | longest gap %.1f s |%n", event, ended - began, idle);
     }
 }
