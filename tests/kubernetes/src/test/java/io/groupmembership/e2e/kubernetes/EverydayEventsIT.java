@@ -31,7 +31,10 @@ class EverydayEventsIT {
               conditions: [{type: Ready, status: "True"}]
             """;
 
-    /** An account that is a hook, and a migration that outlasts the GM nodes' cache of tokens. */
+    /** The API server and each GM node cache a token's review for 10 s, and an open stream is checked as often. */
+    private static final int SECONDS_UNTIL_ALL_TOKENS_ARE_REFUSED = 40;
+
+    /** An account that is a hook, and a migration that outlasts those caches. */
     private static final String HOOKS = """
             apiVersion: v1
             kind: ServiceAccount
@@ -45,8 +48,8 @@ class EverydayEventsIT {
                 spec:
                   serviceAccountName: app
                   restartPolicy: Never
-                  containers: [{name: migration, image: APPLICATION_IMAGE, command: [sleep, "20"]}]
-            """;
+                  containers: [{name: migration, image: APPLICATION_IMAGE, command: [sleep, "%d"]}]
+            """.formatted(SECONDS_UNTIL_ALL_TOKENS_ARE_REFUSED);
 
     private final Kubernetes kubernetes = Kubernetes.get();
     private final Namespace namespace = new Namespace("everyday");
@@ -203,10 +206,7 @@ class EverydayEventsIT {
     /** Kubernetes creates the default account again by itself. */
     private void recreateApplicationsAccount() {
         namespace.kubectl("delete", "serviceaccount/default");
-        namespace.await(
-                "a GM node has noticed",
-                () -> namespace
-                        .kubectl("logs", "--selector=groupmembership.io/cluster=demo", "--tail=-1")
-                        .contains("token is invalid"));
+        double refused = PodTimer.uptime() + SECONDS_UNTIL_ALL_TOKENS_ARE_REFUSED;
+        namespace.await("the work has outlasted the caches", () -> writers.last().seconds() > refused);
     }
 }
