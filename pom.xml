@@ -45,6 +45,9 @@
     <vertx.version>4.5.38</vertx.version>
     <netty.version>4.1.141.Final</netty.version>
     <jackson.version>2.21.9</jackson.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <micrometer.version>1.16.9</micrometer.version>
+    <opentelemetry.version>1.62.0</opentelemetry.version>
     <ratis.version>3.3.0</ratis.version>
     <josdk.version>5.3.2</josdk.version>
     <jctools.version>4.0.6</jctools.version>
@@ -141,6 +144,10 @@
       <!-- these have security fixes that the platform's versions lack; the first import wins -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncycastle.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom-alpha</artifactId><version>${opentelemetry.version}-alpha</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.quarkus.platform</groupId><artifactId>quarkus-bom</artifactId><version>${quarkus.platform.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId><version>${project.version}</version></dependency>

@@ -207,6 +207,7 @@ class EverydayEventsIT {
     private void recreateApplicationsAccount() {
         namespace.kubectl("delete", "serviceaccount/default");
         double refused = PodTimer.uptime() + SECONDS_UNTIL_ALL_TOKENS_ARE_REFUSED;
-        namespace.await("the work has outlasted the caches", () -> writers.last().seconds() > refused);
+        namespace.await(
+                "the work has outlasted the caches", () -> writers.last().seconds() > refused);
     }
 }
