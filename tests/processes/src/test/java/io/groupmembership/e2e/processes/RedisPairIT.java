@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,9 +29,13 @@ class RedisPairIT {
 
     private static IsolatedMachine machine;
 
+    @BeforeAll
+    static void startMachine() throws Exception {
+        machine = IsolatedMachine.start(directory);
+    }
+
     @Test
     void onlyAServerWithTheDataIsPromoted() throws Exception {
-        machine = IsolatedMachine.start(directory);
         Files.createSymbolicLink(directory.resolve("gm"), BuildHome.gm());
         Terminal.open(machine.inside(), directory).type(new ManualCommand("./gm up", "ready in 5.6 s"));
         DocsExampleFile.save(PAGE, "pair.sh", directory);
