@@ -240,6 +240,7 @@
             <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
             <parameter>
               <onlyModified>true</onlyModified>
+              <excludes><exclude>io.groupmembership.protocol.internal</exclude></excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               <!-- reported by mistake for new classes that implement an interface of Spring -->

@@ -38,3 +38,15 @@ jobs:
       - run: ./gm kube up
       - run: .gm/bin/kubectl --kubeconfig=.gm/kubeconfig get gmc --all-namespaces
       - run: ./gm kube down
+  kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: kind create cluster --wait 5m
+      - run: ./gm kube install
+      - run: kubectl apply -f deploy/samples/cluster.yaml -f deploy/samples/deployment.yaml
+      - run: kubectl wait --for=create group/payments --timeout=5m
+      - run: kubectl wait --for=jsonpath='{.status.pods}'=5/5 group/payments --timeout=5m

@@ -160,7 +160,7 @@ public final class GmCommand implements Callable<Integer> {
         delegate.accept("soak", "Run long tests with faults: gm soak [--minutes M] [fleet] [chaos] [simulator].");
         delegate.accept(
                 "kube",
-                "Start or stop a Kubernetes cluster in containers, with everything installed: gm kube up|down.");
+                "Install into a local Kubernetes cluster, or start or stop one in a container: gm kube install|up|down.");
         delegate.accept("push", "Build the images and charts, and push them to your registry: gm push REGISTRY.");
         delegate.accept("package", "Build the release files: archives, images and charts.");
     }

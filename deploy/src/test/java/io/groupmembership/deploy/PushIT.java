@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pushes tiny images and the real charts to a registry on loopback, which has the habits of hosted registries. */
 @Needs({"registry", "go-or-micromamba"})
@@ -111,7 +113,7 @@ class PushIT {
         checkout.run("""
                 source deploy/images/common
                 source deploy/images/oras
-                oras 60s cp "${logins[@]/#--/--from-}" --to-oci-layout %s/groupmembership/node:%s "$work/pulled" || die "$error"
+                oras 60s cp "${remote_options[@]/#--/--from-}" --to-oci-layout %s/groupmembership/node:%s "$work/pulled" || die "$error"
                 grep -ohE '[0-9a-f]{64}' deploy/target/images*/node.json | (cd "$work/pulled/blobs/sha256" && xargs ls)
                 """.formatted(path, version)).succeeded();
     }
@@ -134,7 +136,7 @@ class PushIT {
         assertThat(renderInstallCommand("flat"))
                 .contains("kind: CustomResourceDefinition")
                 .contains(images("groupmembership-"));
-        assertThat(render("helm gm oci://" + path + "/groupmembership --version " + version))
+        assertThat(render("helm gm --plain-http oci://" + path + "/groupmembership --version " + version))
                 .as("the chart's defaults")
                 .contains(images("groupmembership-"));
     }
@@ -188,8 +190,53 @@ class PushIT {
     @Test
     void aRegistryWithoutTlsIsNotRetried() throws IOException {
         assertThat(probe("127.0.0.1:" + port).failed())
-                .contains("does not use TLS")
+                .contains("does not use TLS", "--plain-http")
                 .doesNotContain("retrying");
+    }
+
+    @Test
+    void aRegistryWithoutTlsWorksUnderAnyNameOnRequest() throws IOException {
+        String host = "127.0.0.1:" + port;
+        logIn(host, "secret");
+        String onRequest = FUNCTIONS + "export GM_PLAIN_HTTP=1\n";
+
+        checkout.run(onRequest + "deploy/images/push " + host + "/" + team + " nested " + version)
+                .succeeded();
+
+        String print = "print_install_command " + host + "/" + team + " nested platform ''";
+        assertThat(checkout.run(onRequest + print).succeeded()).contains("--plain-http");
+        assertThat(checkout.run(FUNCTIONS + print).succeeded()).doesNotContain("--plain-http");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"\"credsStore\": \"keychain\"", "\"credsStore\": \"x\", \"credHelpers\": {\"%s\": \"keychain\"}"
+            })
+    void aLoginInAKeychainIsCopiedForTheContainer(String setting) throws IOException {
+        Files.writeString(checkout.root().resolve("target/user.json"), "{\r\n" + setting.formatted(proxy.host()) + "}");
+
+        checkout.run("""
+                source deploy/scripts/gm-container
+                docker-credential-keychain() { echo "{\\"ServerURL\\":\\"$(cat)\\",\\"Username\\":\\"user\\",\\"Secret\\":\\"secret\\"}"; }
+                print_login target/user.json %s >$HELM_REGISTRY_CONFIG
+                """.formatted(proxy.host())).succeeded();
+
+        assertThat(probe(path).succeeded()).endsWith("nested\n");
+    }
+
+    @Test
+    void aCheckoutOfGitForWindowsHasTheSameCharts() throws IOException {
+        checkout.run("""
+                mkdir -p target/windows/crds target/windows/deploy/packages
+                cp -r "$ORIGINAL"/crds/src target/windows/crds/
+                cd target/windows
+                cp -rP "$ORIGINAL"/deploy/{helm,kustomize,monitoring} deploy/
+                cp "$ORIGINAL"/deploy/packages/chart deploy/packages/
+                for link in $(find deploy/helm -type l); do target=$(readlink $link); rm $link; printf %s $target >$link; done
+                for chart in groupmembership groupmembership-crds; do
+                  cmp <(deploy/packages/chart $chart) <("$ORIGINAL"/deploy/packages/chart $chart)
+                done
+                """).succeeded();
     }
 
     @Test
@@ -287,9 +334,13 @@ class PushIT {
     }
 
     private void logIn(String password) throws IOException {
+        logIn(proxy.host(), password);
+    }
+
+    private void logIn(String host, String password) throws IOException {
         checkout.run(
                         "printf '{\"auths\":{\"%s\":{\"auth\":\"%%s\"}}}' $(printf user:%s | base64) >$HELM_REGISTRY_CONFIG"
-                                .formatted(proxy.host(), password))
+                                .formatted(host, password))
                 .succeeded();
     }
 
@@ -330,7 +381,7 @@ class PushIT {
     private String render(String commands) throws IOException {
         return checkout.run("""
                         program=$("$ORIGINAL/tests/kubernetes/helm/build")
-                        helm() { HELM_CACHE_HOME=$PWD/target/helm "$program" template --plain-http "$@"; }
+                        helm() { HELM_CACHE_HOME=$PWD/target/helm "$program" template "$@"; }
                         """ + commands).succeeded();
     }
 }

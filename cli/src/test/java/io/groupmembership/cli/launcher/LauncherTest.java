@@ -156,11 +156,13 @@ final class LauncherTest extends FakeRepository {
     }
 
     @Test
-    void aCommandThatNeedsLinuxNamesTheWayThroughAContainer() throws Exception {
+    void onMacOsACommandSaysWhetherItNeedsDockerOrLinux() throws Exception {
         Files.delete(bin.resolve("uname"));
         program(bin.resolve("uname"), "echo Darwin");
 
-        assertThat(gm("push", "registry.example.com").err()).contains("gm push needs Linux", "docker run");
+        assertThat(gm("push", "registry.example.com").err()).contains("in a Linux container, but no Docker engine");
+        assertThat(gm("push", "team").err()).contains("the registry must be HOST");
+        assertThat(gm("kube", "up").err()).contains("gm kube up needs Linux", "gm kube install");
     }
 
     @Test

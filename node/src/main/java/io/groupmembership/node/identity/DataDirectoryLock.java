@@ -52,7 +52,7 @@ public final class DataDirectoryLock {
     }
 
     /**
-     * Returns whether a node runs in the directory. Changes nothing. Nodes of fcad2efe and older hold only the lock of
+     * Returns whether a node runs in the directory. Changes nothing. Nodes of 0.2.0 and older hold only the lock of
      * Ratis.
      */
     public static boolean isHeld(Path dataDirectory) throws IOException {

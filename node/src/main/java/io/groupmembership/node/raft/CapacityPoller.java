@@ -20,7 +20,7 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. Nodes
- * built from commit fcad2efe and older report no capacity, so they are left out. The answers also show which nodes are
+ * of 0.2.0 and older report no capacity, so they are left out. The answers also show which nodes are
  * back after a restart. It keeps the remembered addresses of the nodes up to date too.
  */
 final class CapacityPoller implements Runnable {

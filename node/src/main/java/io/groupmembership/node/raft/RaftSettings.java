@@ -28,7 +28,7 @@ final class RaftSettings {
     static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("8MB");
 
     /**
-     * The largest gRPC message. Leaders of fcad2efe and older send snapshot chunks that are a few bytes above 16 MiB.
+     * The largest gRPC message. Leaders of 0.2.0 and older send snapshot chunks that are a few bytes above 16 MiB.
      */
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("17MB");
 

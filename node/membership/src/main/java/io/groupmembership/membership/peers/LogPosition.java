@@ -18,7 +18,7 @@ import java.util.OptionalInt;
  * @param commitIndex the commit index, if the node leads in this term and has committed an entry of it; otherwise
  *     {@link #NOT_LEADING}
  * @param formats the format levels that the node accepts
- * @param capacity the largest state that the node can hold; empty from nodes of fcad2efe and older
+ * @param capacity the largest state that the node can hold; empty from nodes of 0.2.0 and older
  * @param isElecting whether the node knows no leader; false from nodes of 0.3.0 and older
  * @param condition what keeps the node from working with its leader; always busy from nodes of 0.4.0 and older
  */

@@ -75,7 +75,7 @@ public record NodeObservation(
         return state.map(raft -> raft.peerId().equals(peerId)).orElse(false);
     }
 
-    /** Nodes of fcad2efe and older can't send a snapshot above 16 MiB, and report no limits. */
+    /** Nodes of 0.2.0 and older can't send a snapshot above 16 MiB, and report no limits. */
     boolean sendsLargeSnapshots() {
         return state.map(RaftState::limits).isPresent();
     }
