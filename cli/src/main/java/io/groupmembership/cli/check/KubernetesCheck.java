@@ -250,7 +250,8 @@ final class KubernetesCheck {
                     "app.kubernetes.io/name=" + name,
                     "-o",
                     "jsonpath={.items[*].status.conditions[*].message}");
-            return messages.contains("Insufficient ") && messages.contains("preemptionPolicy=Never");
+            boolean isFull = messages.contains("Insufficient ") || messages.contains("Too many pods");
+            return isFull && messages.contains("preemptionPolicy=Never");
         } catch (CliFailure e) {
             // the caller may lack the right to list these pods
             return false;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a kubectl that answers from files, named like the first two words of what it is asked. */
 final class CheckKubernetesCommandTest {
@@ -112,11 +113,12 @@ final class CheckKubernetesCommandTest {
         assertThat(run.exitCode()).isEqualTo(level.equals("failed") ? ExitCode.ERROR : ExitCode.OK);
     }
 
-    @Test
-    void anOperatorThatMayNotPreemptIsReportedWithTheRemedy() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"1 Insufficient cpu", "1 Too many pods"})
+    void anOperatorThatMayNotPreemptIsReportedWithTheRemedy(String reason) throws IOException {
         givenAHealthyInstallation();
         answer("get-deployments", deployment(1));
-        answer("operator-pods", "1 Insufficient cpu. preemption: not eligible due to preemptionPolicy=Never.");
+        answer("operator-pods", reason + ". preemption: not eligible due to preemptionPolicy=Never.");
 
         assertThat(check().out()).contains("these pods may not preempt others");
     }

@@ -112,7 +112,8 @@ final class NodeStartupDiagnosis {
     }
 
     private static String withPreemptionAdvice(String problem) {
-        return problem.contains("Insufficient ") && problem.contains("preemptionPolicy=Never")
+        boolean isFull = problem.contains("Insufficient ") || problem.contains("Too many pods");
+        return isFull && problem.contains("preemptionPolicy=Never")
                 ? problem + " Add a machine, or give the nodes a PriorityClass that may preempt"
                         + " (docs/install-operator.md, Priority)"
                 : problem;

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeStartupDiagnosisTest {
     /** By kind and name, oldest last. */
@@ -79,6 +81,19 @@ class NodeStartupDiagnosisTest {
 
         assertThat(first(starting()))
                 .contains("Pod demo-0: Unschedulable: 0/1 nodes are available: 1 Insufficient cpu");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        1 Insufficient cpu,                                  true
+        1 Too many pods,                                     true
+        1 node(s) didn't match Pod's node affinity/selector, false
+        """)
+    void preemptionIsAdvisedOnlyIfAMachineIsFull(String reason, boolean isAdvised) {
+        pods.put("demo-0", unschedulable(reason + ". preemption: not eligible due to preemptionPolicy=Never."));
+
+        assertThat(first(starting()).orElseThrow().contains("a PriorityClass that may preempt"))
+                .isEqualTo(isAdvised);
     }
 
     @Test
