@@ -21,7 +21,7 @@
       - Check their pods. The message has the cause if Kubernetes reports one.
     TokenRefused:
       - The Kubernetes API server refuses the tokens of the GM nodes themselves, so no pod can join. Members keep working.
-      - Nothing, if their ServiceAccount was deleted, because the operator then creates it again and restarts them. Otherwise delete their pods, one at a time.
+      - Nothing, if their ServiceAccount was deleted, because the operator then creates it again and restarts them, unless the cluster is paused. If the account exists and this lasts, delete their pods, one at a time.
     ConfigurationChanging:
       - The GM nodes are changing their Raft configuration, and the joint configuration is in force.
       - Wait.

@@ -181,6 +181,13 @@ public final class ClusterStatusFactory {
                 .filter(NodeObservation::hasRefusedToken)
                 .map(NodeObservation::nodeId)
                 .toList();
+        // a deleted pod does not come back without its account, so deleting another one could end the majority
+        String tokenAdvice = ready < observed.desired().replicas()
+                ? count + suffix
+                : "If that lasts although the ServiceAccount "
+                        + observed.names().serviceAccount()
+                        + " exists, delete these pods one at a time. If it is missing, the operator creates it again,"
+                        + " unless the cluster is paused";
         return switch (step) {
             case ClusterStep.Done _
             when !refused.isEmpty() ->
@@ -189,7 +196,7 @@ public final class ClusterStatusFactory {
                         Status.FALSE,
                         "TokenRefused",
                         "the Kubernetes API server refuses the tokens of " + String.join(", ", refused)
-                                + ", so no pod can join through them. If that lasts, delete these pods one at a time");
+                                + ", so no pod can join through them. " + tokenAdvice);
             case ClusterStep.Done _
             when ready == observed.desired().replicas() ->
                 new Finding(GroupMembershipClusterStatus.READY, Status.TRUE, "AllNodesReady", count);

@@ -47,6 +47,29 @@ class ClusterStatusFactoryTest {
     }
 
     @Test
+    void refusedTokensAreReportedWithTheAccountThatNewPodsNeed() {
+        Condition ready = condition(withRefusedTokens(), GroupMembershipClusterStatus.READY);
+
+        assertThat(ready.getReason()).isEqualTo("TokenRefused");
+        assertThat(ready.getMessage()).contains("the ServiceAccount demo-node exists", "delete these pods");
+    }
+
+    /** Without its account, a deleted pod does not come back, and the next deletion would end the majority. */
+    @Test
+    void nobodyIsToldToDeleteAPodWhileAnotherIsMissing() {
+        Condition ready = condition(withRefusedTokens().gone(2), GroupMembershipClusterStatus.READY);
+
+        assertThat(ready.getReason()).isEqualTo("TokenRefused");
+        assertThat(ready.getMessage()).contains("2 of 3 nodes are ready").doesNotContain("delete");
+    }
+
+    private static ObservationBuilder withRefusedTokens() {
+        return running()
+                .warning("the Kubernetes API server refuses this node's own token, so no pod can join through it")
+                .running("0a", "1a", "2a");
+    }
+
+    @Test
     void aClusterWithoutPodsHasLostItsQuorumUnlessItIsNew() {
         ObservationBuilder stopped = ObservationBuilder.wanting(3).replicas(0).foundedOn("0a");
 

@@ -31,6 +31,7 @@ public final class ObservationBuilder {
     private long epoch;
     private boolean legacyRelease;
     private @Nullable Integer awaitedPeers;
+    private @Nullable List<String> warnings;
     private final Set<Integer> userCreatedPvcs = new HashSet<>();
     private final TreeMap<Integer, NodeObservation> nodes = new TreeMap<>();
     private final Set<Integer> pvcs = new HashSet<>();
@@ -86,6 +87,12 @@ public final class ObservationBuilder {
     /** The size for which the nodes that are added afterwards still wait. */
     ObservationBuilder awaiting(int peers) {
         awaitedPeers = peers;
+        return this;
+    }
+
+    /** What the nodes that are added afterwards warn of. */
+    public ObservationBuilder warning(String warning) {
+        warnings = List.of(warning);
         return this;
     }
 
@@ -347,7 +354,7 @@ public final class ObservationBuilder {
                 settling,
                 legacyRelease ? null : List.of(),
                 awaitedPeers,
-                null);
+                warnings);
     }
 
     static RaftState.Peer peer(String peer) {
