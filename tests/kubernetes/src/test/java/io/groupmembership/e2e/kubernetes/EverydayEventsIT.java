@@ -91,12 +91,12 @@ class EverydayEventsIT {
                 "the Group has the cause and the remedy",
                 () -> namespace.group(WriterPods.GROUP).toString().contains("ServiceAccount was deleted or recreated"));
         namespace.await(
-                "the new leader is ready",
+                "the heartbeat key does not let the new leader report that its check passes",
                 () -> namespace
                         .group(WriterPods.GROUP)
-                        .at("/status/state")
+                        .at("/status/reason")
                         .asText()
-                        .equals("Degraded"));
+                        .equals("LeaderNotReady"));
         System.out.println(namespace.kubectl("get", "groups", "-o", "wide"));
         writers.measure("a rollout of these pods", writers::rollOut);
     }
