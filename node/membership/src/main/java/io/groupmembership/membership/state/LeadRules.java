@@ -109,7 +109,8 @@ class LeadRules {
         if (member.eligibility().drained()) {
             return Refusal.DRAINED;
         }
-        return member.eligibility().unready() && member.isHeldBack() ? Refusal.NOT_READY : Refusal.NO_TOKEN;
+        boolean isNotReady = member.isUnfit() || (member.eligibility().unready() && member.isHeldBack());
+        return isNotReady ? Refusal.NOT_READY : Refusal.NO_TOKEN;
     }
 
     /** Returns the standbys that would lead before the transferee; at most one more than the limit. */

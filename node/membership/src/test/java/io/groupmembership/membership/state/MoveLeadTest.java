@@ -128,6 +128,14 @@ class MoveLeadTest {
     }
 
     @Test
+    void anUnfitStandbyIsRefusedAsNotReady() {
+        cluster.in(PAYMENTS, agent("a", 1));
+        cluster.in(PAYMENTS, agent("b", 1).withStandbyCheck());
+
+        assertRefused(to("b", true), Refusal.NOT_READY);
+    }
+
+    @Test
     void onlySoManyArePassedOver() {
         int last = Command.MoveLead.MAX_PASSED + 2;
         for (int number = 0; number <= last; number++) {
