@@ -55,6 +55,18 @@ class ProblemsApiTest {
     }
 
     @Test
+    void aStandbyCheckIsNotBlamedAloneAfterALeaderHasGivenUp() {
+        join("a", MemberSpec::withStandbyCheck);
+        amend("a", new Amendment.Leads(true));
+        amend("a", new Amendment.Leads(false));
+
+        assertThat(problems())
+                .map(GroupProblem::detail)
+                .containsExactly("no member may lead, because no standby is fit, or those that are fit have given up"
+                        + " the lead: the log of a says why");
+    }
+
+    @Test
     void aPendingMoveNamesTheHeir() {
         long a = join("a", MemberSpec::runningWhileLeader);
         join("b", MemberSpec::runningWhileLeader);

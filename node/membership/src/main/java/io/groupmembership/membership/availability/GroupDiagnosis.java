@@ -135,11 +135,12 @@ public record GroupDiagnosis(
             return Optional.empty();
         }
         String severity = agents.stream().anyMatch(one -> usesLead(one, hasShards)) ? CRITICAL : WARNING;
+        // the nodes can't tell a failed standby check from the pause after a failed run
         String detail = agents.stream()
                 .filter(Member::isUnfit)
                 .findFirst()
-                .map(one -> "no member may lead, because no standby is fit: the log of " + one.memberId()
-                        + " says why it fails its standby check")
+                .map(one -> "no member may lead, because no standby is fit, or those that are fit have given up the"
+                        + " lead: the log of " + one.memberId() + " says why")
                 .orElse("no member may lead: each is drained, is not ready, or has given up the lead");
         return Optional.of(problem(LEAD, severity, "NoCandidate", detail, null, changedAtMillis()));
     }
