@@ -142,6 +142,9 @@ public final class EventStreamFollower {
             if (++connections % addresses.get().size() == 0 && (outage || !waits)) {
                 throw failure.orElseGet(() -> ApiErrors.noServer(servers));
             }
+            if (!everServed && connections == addresses.get().size()) {
+                failure.ifPresent(one -> warnings.accept(one.line() + "; trying again"));
+            }
         }
 
         /** Returns the failure if another server may do better, and throws it otherwise. */

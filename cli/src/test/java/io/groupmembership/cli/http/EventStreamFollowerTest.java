@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class EventStreamFollowerTest {
@@ -49,6 +50,23 @@ final class EventStreamFollowerTest {
         try (CannedServer server = CannedServer.problem(404, "no such group")) {
             GmRun run = GmRun.of(server.url(), "watch", "g");
             assertThat(run.exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+        }
+    }
+
+    @Test
+    void aWatchSaysOnceWhyItHasToWait() {
+        AtomicInteger requests = new AtomicInteger();
+        try (CannedServer server = new CannedServer(exchange -> {
+            if (requests.incrementAndGet() <= 2) {
+                CannedServer.send(exchange, 503, "application/problem+json", "{\"detail\":\"no majority\"}");
+            } else {
+                CannedServer.send(exchange, 200, "text/event-stream", "id: 1\nevent: other\ndata: x\n\n");
+            }
+        })) {
+            GmRun run = GmRun.of(server.url(), "watch", "--events", "1", "-o", "json");
+
+            assertThat(run.out()).isEqualTo("x\n");
+            assertThat(run.err()).containsOnlyOnce("no majority").contains("trying again");
         }
     }
 
