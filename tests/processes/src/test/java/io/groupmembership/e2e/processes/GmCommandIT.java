@@ -120,6 +120,11 @@ class GmCommandIT {
     }
 
     @Test
+    void aNodeWithoutTracingLogsNothingAboutIt() {
+        assertThat(data().resolve("logs/node-1.log")).content().doesNotContain("OpenTelemetry");
+    }
+
+    @Test
     void keysAreWrittenReadAndComparedWithExitCodesForScripts() throws Exception {
         assertThat(done("kv", "put", "greeting", "hello")).contains("greeting: version ");
         assertThat(done("kv", "get", "greeting", "--server", server(1))).isEqualTo("hello");
