@@ -51,6 +51,16 @@ final class TestCommandTest extends FakeRepository {
     }
 
     @Test
+    void aFailureOfAnEarlierRunDoesNotCount() throws Exception {
+        String summary = "cli/target/failsafe-reports/failsafe-summary.xml";
+        Files.createDirectories(home.resolve(summary).getParent());
+        Files.writeString(home.resolve(summary), "a failure");
+        program(bin.resolve("mvn"), maven("3.9.9", reports(ALL_PASS) + "test ! -e " + summary));
+
+        assertThat(gm("test").exitCode()).isZero();
+    }
+
+    @Test
     void aFailureOfMavenCountsEvenIfAllTestsPassed() throws Exception {
         assertThat(lastBuild("test")).doesNotContain("failure.ignore");
         program(bin.resolve("mvn"), maven("3.9.9", reports(ALL_PASS) + "exit 7"));
