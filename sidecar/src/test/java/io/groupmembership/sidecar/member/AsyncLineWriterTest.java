@@ -50,7 +50,7 @@ class AsyncLineWriterTest {
                 lines.print("a line that does not fit");
             }
             lines.awaitWritten(Duration.ofMillis(50));
-            assertThat(unread.available()).isPositive();
+            assertThat(unread.read()).isPositive();
         }
     }
 }
