@@ -94,7 +94,7 @@ class FormatLevelApiTest {
                 .statusCode(201);
         drain("typo").statusCode(404);
         nodes().body("formatLevel", equalTo(1))
-                .body("nodes[0].knownFormatLevel", equalTo(8))
+                .body("nodes[0].knownFormatLevel", equalTo(9))
                 .body("nodes[0].maxFormatLevel", nullValue());
 
         replica.setFormats(Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_1)));
