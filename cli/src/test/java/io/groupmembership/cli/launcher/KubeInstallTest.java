@@ -23,9 +23,16 @@ final class KubeInstallTest extends FakeRepository {
             Files.createSymbolicLink(bin.resolve(tool), found(tool));
         }
         Files.writeString(directory.resolve("changes"), "");
-        for (String name : List.of("kind", "k3d", "minikube", "docker")) {
+        for (String name : List.of("kind", "k3d", "docker")) {
             program(bin.resolve(name), "echo " + name + " \"$@\" >>\"$HOME/changes\"");
         }
+        program(bin.resolve("minikube"), """
+                echo minikube "$@" >>"$HOME/changes"
+                case $2 in
+                  load) tar -xOf "$3" manifest.json | cut -d '"' -f 4 >"$HOME/loaded" ;;
+                  ls) sed 's|^|docker.io/|' "$HOME/loaded" ;;
+                esac
+                """);
         program(bin.resolve("kubectl"), """
                 case "$*" in
                   'config current-context') echo mine ;;
@@ -93,6 +100,17 @@ final class KubeInstallTest extends FakeRepository {
 
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.err()).contains("kind could not load", "no nodes found");
+        assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void nothingIsInstalledIfMinikubeHidesAFailure() throws Exception {
+        program(bin.resolve("minikube"), "exit 0");
+
+        Run run = install("p1  minikube=p1 v1.34.0");
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("minikube could not load", "--profile p1 --alsologtostderr");
         assertThat(changes()).isEmpty();
     }
 
