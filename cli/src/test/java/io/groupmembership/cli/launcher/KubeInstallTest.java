@@ -38,7 +38,9 @@ final class KubeInstallTest extends FakeRepository {
                   'config current-context') echo mine ;;
                   '--context mine get nodes'*) printf '%b\\n' "$NODES" ;;
                   '--context mine get deployments'*) printf %s "${INSTALLED:-}" ;;
-                  '--context mine apply'*) cat "${!#}/kustomization.yaml" >>"$HOME/changes" ;;
+                  '--context mine apply'*)
+                    [[ -z ${EDITED:-} || $* == *--force-conflicts* ]] || exit 1
+                    cat "${!#}/kustomization.yaml" >>"$HOME/changes" ;;
                   '--context mine '*) ;;
                   *) exit 1 ;;
                 esac
@@ -65,6 +67,16 @@ final class KubeInstallTest extends FakeRepository {
         assertThat(run.err()).startsWith("installing into the context mine");
         assertThat(changes().lines().filter(line -> line.matches(command))).hasSize(4);
         assertThat(changes()).contains("kustomize/base", "value: Never");
+    }
+
+    @Test
+    void anInstallationThatTheUserHasEditedIsUpgraded() throws Exception {
+        environment.put("INSTALLED", "groupmembership-system/");
+        environment.put("EDITED", "true");
+
+        Run run = install(KIND + "v1.34.0");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
     }
 
     @Test
