@@ -74,10 +74,7 @@ class ChoiceMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seedsWithHints(mutation.from(), SEEDS, 52)
-                        .mapToObj(seed -> Simulation.run(Plan.ofChoices(seed), mutation.parts()))
-                        .flatMap(outcome -> outcome.violation().stream())
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+        assertThat(mutation.isDetectedBy(Plan.seedsWithHints(mutation.from(), SEEDS, 52), Plan::ofChoices))
                 .isTrue();
     }
 }

@@ -25,11 +25,7 @@ class CommandMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(0, SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofCommands(seed), mutation.parts())
-                                .violation())
-                        .flatMap(Optional::stream)
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+        assertThat(mutation.isDetectedBy(Plan.seeds(0, SEEDS), Plan::ofCommands))
                 .isTrue();
     }
 

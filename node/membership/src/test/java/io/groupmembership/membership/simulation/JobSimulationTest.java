@@ -9,7 +9,6 @@ import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.reader.JobLocks;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -35,12 +34,7 @@ class JobSimulationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(0, 500)
-                        .mapToObj(seed -> Simulation.run(Plan.ofJobs(seed), mutation.parts())
-                                .violation())
-                        .flatMap(Optional::stream)
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
-                .isTrue();
+        assertThat(mutation.isDetectedBy(Plan.seeds(0, 500), Plan::ofJobs)).isTrue();
     }
 
     static List<LeadMutation> mutations() {

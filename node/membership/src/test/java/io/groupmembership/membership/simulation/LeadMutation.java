@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 
 /**
  * One rule about the lead, broken in one way.
@@ -25,6 +27,13 @@ record LeadMutation(String name, String property, int from, Parts parts) {
 
     LeadMutation(String name, String property, Parts parts) {
         this(name, property, 0, parts);
+    }
+
+    /** Whether the schedule of any of these seeds violates the property if the rule is broken. */
+    boolean isDetectedBy(LongStream seeds, LongFunction<Plan> plans) {
+        return seeds.mapToObj(seed -> Simulation.run(plans.apply(seed), parts))
+                .flatMap(outcome -> outcome.violation().stream())
+                .anyMatch(violation -> violation.startsWith(property));
     }
 
     @Override

@@ -31,10 +31,7 @@ class LivenessMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(mutation.from(), SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofLiveness(seed), mutation.parts()))
-                        .flatMap(outcome -> outcome.violation().stream())
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+        assertThat(mutation.isDetectedBy(Plan.seeds(mutation.from(), SEEDS), Plan::ofLiveness))
                 .isTrue();
     }
 

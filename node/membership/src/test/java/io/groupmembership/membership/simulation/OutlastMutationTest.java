@@ -93,10 +93,7 @@ class OutlastMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(mutation.from(), SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofOutlast(seed), mutation.parts()))
-                        .flatMap(outcome -> outcome.violation().stream())
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+        assertThat(mutation.isDetectedBy(Plan.seeds(mutation.from(), SEEDS), Plan::ofOutlast))
                 .isTrue();
     }
 }

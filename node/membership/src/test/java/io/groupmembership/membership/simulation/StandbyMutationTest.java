@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.health.StandbyCheck;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -20,11 +19,7 @@ class StandbyMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {
-        assertThat(Plan.seeds(0, SEEDS)
-                        .mapToObj(seed -> Simulation.run(Plan.ofStandbys(seed), mutation.parts())
-                                .violation())
-                        .flatMap(Optional::stream)
-                        .anyMatch(violation -> violation.startsWith(mutation.property())))
+        assertThat(mutation.isDetectedBy(Plan.seeds(0, SEEDS), Plan::ofStandbys))
                 .isTrue();
     }
 
