@@ -37,8 +37,9 @@ final class ProductionCheck {
     private void checkClusters() {
         Optional<Set<String>> backedUp = rows(
                         "cronjobs",
-                        "{.metadata.namespace}|{.spec.jobTemplate.spec.template.metadata.labels.app\\.kubernetes\\.io/name}")
-                .map(jobs -> namespaces(jobs, "groupmembership-backup"));
+                        "{.metadata.namespace}|{.spec.jobTemplate.spec.template.metadata.labels.app\\.kubernetes\\.io/name}"
+                                + " suspend={.spec.suspend}")
+                .map(jobs -> namespaces(jobs, "groupmembership-backup suspend=false"));
         List<List<String>> clusters = rows(
                         "gmc",
                         "{.metadata.namespace}|{.metadata.name}|{.spec.replicas}|{.spec.scheduling.priorityClassName}"

@@ -29,6 +29,9 @@ class ProductionIT {
                     sample("backups.yaml").replace("groupmembership-ca.default.", "groupmembership-ca." + name + "."));
             assertThat(missing(workstation)).doesNotContain(name + "/").contains("clusterNamespaces");
 
+            namespace.kubectl("patch", "cronjob", "demo-backup", "-p", "{\"spec\": {\"suspend\": true}}");
+            assertThat(missing(workstation)).contains("a nightly backup for " + name + "/demo");
+
             namespace.kubectl("delete", "poddisruptionbudget", "orders");
             assertThat(missing(workstation)).contains("a PodDisruptionBudget for " + name + "/orders");
         }
