@@ -74,7 +74,8 @@ class MemberRunsIT {
                 .as("who was ever in")
                 .noneMatch(pod -> pod.startsWith("pulls-") || pod.startsWith("initializes-"));
         String waiting = namespace.pods("app", "pulls").getFirst().getMetadata().getName();
-        assertThat(sidecarLog(waiting)).contains("container app does not run");
+        // its first reason may be that Kubernetes has not reported its address yet
+        namespace.await("the sidecar says why", () -> sidecarLog(waiting).contains("container app does not run"));
     }
 
     @Test
