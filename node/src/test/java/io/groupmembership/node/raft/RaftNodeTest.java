@@ -226,6 +226,26 @@ class RaftNodeTest {
         }
     }
 
+    /** Background threads still read while a node stops, and an exception in one of them ends the process. */
+    @Test
+    void aStoppedNodeThatIsBehindRefusesReadsWithoutThrowing() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+            String leader = cluster.leader();
+            String follower = cluster.nodeIds().stream()
+                    .filter(id -> !id.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            RaftNode node = cluster.node(follower);
+            await(node.barrier());
+            cluster.stop(follower);
+            await(cluster.node(leader).submit(join("later")));
+
+            CompletableFuture<Void> read = node.barrier();
+
+            assertThatThrownBy(() -> await(read)).hasCauseInstanceOf(UnavailableException.class);
+        }
+    }
+
     private static Path only(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isDirectory).findFirst().orElseThrow();

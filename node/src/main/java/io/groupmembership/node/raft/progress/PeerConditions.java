@@ -53,16 +53,24 @@ public final class PeerConditions {
         if (steppedDownUntilNanos - System.nanoTime() > 0) {
             return Condition.STEPPED_DOWN;
         }
-        RaftLog log = division.getRaftLog();
         RaftPeerId leader = division.getInfo().getLeaderId();
         if (leader == null
                 || !isFitToLead
-                || log.getFlushIndex() < log.getNextIndex() - 1
+                || !hasFlushedLog()
                 || ElectionTimeout.factor(division) > 1
                 || isReceiving()) {
             return Condition.BUSY;
         }
         return reconnector.isUnanswered(leader) ? Condition.UNANSWERED : Condition.IDLE;
+    }
+
+    private boolean hasFlushedLog() {
+        RaftLog log = division.getRaftLog();
+        try {
+            return log.getFlushIndex() >= log.getNextIndex() - 1;
+        } catch (IllegalStateException _) {
+            return false; // the log is closed, but reads still ask while this node stops
+        }
     }
 
     private boolean isReceiving() {
