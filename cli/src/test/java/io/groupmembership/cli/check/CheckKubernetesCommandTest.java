@@ -263,7 +263,9 @@ final class CheckKubernetesCommandTest {
     void missingItemsOfTheChecklistAreNamedWithoutAFailure() throws IOException {
         givenAHealthyInstallation();
         answer("get-gmc", "shop|demo|1||2|tls open\ngood|demo|3|groupmembership||tls kubernetes\n");
-        answer("get-cronjobs", "good|groupmembership-backup suspend=false\nshop| suspend=false\nshop|groupmembership-backup suspend=true\n");
+        answer(
+                "get-cronjobs",
+                "good|groupmembership-backup suspend=false\nshop| suspend=false\nshop|groupmembership-backup suspend=true\n");
         answer("get-poddisruptionbudgets", "good|\nshop|demo\n");
         answer("get-pod", "shop|web|\nshop|web|none\ngood|web|joined\n");
         answer("get-clusterrolebindings", "groupmembership-operator-hosting\n");
