@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,11 @@ class StorageFlusherTest {
             assertThatThrownBy(() -> cluster.start("node-1"))
                     .hasMessageContaining("ended with 3: clientPort " + other.getLocalPort() + " can't be used");
             assertThat(cluster.exits()).hasSize(1);
+
+            // no process ends here, so the server would ask for votes and log errors during all later tests
+            await().atMost(TestCluster.TIMEOUT)
+                    .during(Duration.ofMillis(500))
+                    .until(() -> !cluster.interrupt("node-1", "FollowerState|LeaderElection"));
         }
     }
 }

@@ -141,6 +141,16 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
+    /** Interrupts the node's Ratis threads whose class matches this pattern, and returns whether there were any. */
+    boolean interrupt(String nodeId, String className) {
+        String name = member(nodeId).peerId() + ".*-(" + className + ")\\d*";
+        List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches(name))
+                .toList();
+        threads.forEach(Thread::interrupt);
+        return !threads.isEmpty();
+    }
+
     /** The nodes that would have ended their process, and why. */
     public List<String> exits() {
         return List.copyOf(exits);
