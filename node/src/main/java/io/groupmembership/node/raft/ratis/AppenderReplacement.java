@@ -39,7 +39,12 @@ final class AppenderReplacement {
     private static void replaceNow(LogAppender failed) {
         RaftServer.Division division = failed.getServer();
         boolean admitted = division.getRaftConf().getPeer(failed.getFollowerId()) != null;
-        long nextIndex = admitted ? division.getRaftLog().getNextIndex() : RaftLog.LEAST_VALID_LOG_INDEX;
+        long nextIndex;
+        try {
+            nextIndex = admitted ? division.getRaftLog().getNextIndex() : RaftLog.LEAST_VALID_LOG_INDEX;
+        } catch (IllegalStateException _) {
+            return; // this node stops, and Ratis has closed the log without taking the lock
+        }
         RatisInternals.remove(failed);
         RatisInternals.startAppender(
                 failed.getLeaderState(), failed.getFollower().getPeer(), nextIndex, admitted);

@@ -81,8 +81,16 @@ final class PatchedAppender extends GrpcLogAppender {
     /** Ratis calls this for each entry, answer and commit. */
     @Override
     public void notifyLogAppender() {
-        if (!isDelayingCommit() || shouldSendAppendEntries()) {
+        if (!isDelayingCommit() || isRequestDue()) {
             signal.signal();
+        }
+    }
+
+    private boolean isRequestDue() {
+        try {
+            return shouldSendAppendEntries();
+        } catch (IllegalStateException _) {
+            return false; // the log is closed, but answers still arrive while this node stops
         }
     }
 
