@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.node.raft.TestCluster;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +39,23 @@ class PatchedAppenderTest {
             stream.set(appender, openStream);
 
             assertThatCode(appender::notifyLogAppender).doesNotThrowAnyException();
+        }
+    }
+
+    /** An exception would end the replacement's thread, and with it the process. */
+    @Test
+    void theLogMayCloseWhileAFailedAppenderIsReplaced() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
+            String leader = cluster.leader();
+            RaftServer.Division division = cluster.node(leader).division().orElseThrow();
+            PatchedAppender appender = appenderOf(division);
+            cluster.stop(leader);
+            assertThat(division.getRaftLog().isOpened()).isFalse();
+            // as if the replacement had found the appender in use just before the leader stopped
+            Method replaceNow =
+                    accessible(AppenderReplacement.class.getDeclaredMethod("replaceNow", LogAppender.class));
+
+            assertThatCode(() -> replaceNow.invoke(null, appender)).doesNotThrowAnyException();
         }
     }
 
