@@ -3,7 +3,12 @@ package io.groupmembership.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.testing.FreePorts;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +135,17 @@ final class GmCommandTest {
             assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
             assertThat(run.err()).isEqualTo("error: no majority of the nodes answers\n");
         }
+    }
+
+    @Test
+    void anUnexpectedFailureNamesItsClassOnlyIfTheMessageHasNoReason() {
+        assertThat(GmCommand.describe(new AccessDeniedException("a"))).isEqualTo("a: permission denied");
+        assertThat(GmCommand.describe(new NoSuchFileException("a"))).isEqualTo("a: no such file or directory");
+        assertThat(GmCommand.describe(new FileSystemException("a", "b", "Too many links")))
+                .isEqualTo("a -> b: Too many links");
+        assertThat(GmCommand.describe(new IOException("Broken pipe"))).isEqualTo("Broken pipe");
+        assertThat(GmCommand.describe(new IOException())).isEqualTo("java.io.IOException");
+        assertThat(GmCommand.describe(new NotDirectoryException("a"))).endsWith("NotDirectoryException: a");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.cli.show.Plural;
+import io.groupmembership.cli.show.ShellWord;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.backup.BackupHeader;
@@ -218,7 +219,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (output.isJson()) {
             out.println(Json.pretty(report));
         } else if (addresses.isEmpty()) {
-            out.println(created + ". Start it with: gm up --data " + report.directory()
+            out.println(created + ". Start it with: gm up --data " + ShellWord.of(report.directory())
                     + " (add --tls --access policy to protect it)");
         } else {
             out.println(created);

@@ -1,6 +1,7 @@
 package io.groupmembership.cli.up;
 
 import io.groupmembership.cli.local.ClusterDirectory;
+import io.groupmembership.cli.show.ShellWord;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.tls.TlsFiles;
 import java.net.URI;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -17,8 +17,6 @@ import java.util.stream.Collectors;
  * cluster that gm does not find by itself.
  */
 final class UsageHints {
-    private static final Pattern PLAIN_WORD = Pattern.compile("[-\\w./:,=@%+]+");
-
     private final ClusterDirectory directory;
     private final boolean isDefaultDirectory;
     private final String gm;
@@ -83,9 +81,7 @@ final class UsageHints {
         return lines;
     }
 
-    /** Quotes the path so that a shell reads it as one word. */
     private static String quoted(Path path) {
-        String text = path.toString();
-        return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWord.of(path.toString());
     }
 }

@@ -88,6 +88,23 @@ final class BackupCommandTest {
     }
 
     @Test
+    void theCommandThatARestorePrintsWorksForAnyDirectory() {
+        GmRun run = GmRun.withInput("", BACKUP, "restore", "-", "--data", directory + "/Ann's copy");
+
+        assertThat(run.out()).contains("gm up --data '" + directory + "/Ann'\\''s copy' (");
+    }
+
+    @Test
+    void aFailedWriteIsReportedWithoutTheNameOfAJavaClass() throws Exception {
+        try (CannedServer node = node()) {
+            GmRun run = backup(node, "/dev/full");
+
+            assertThat(run.exitCode()).isOne();
+            assertThat(run.err()).startsWith("error: ").doesNotContain("java.");
+        }
+    }
+
+    @Test
     void anInterruptedRestoreStartsOverUnlessANodeHasUsedItsFiles() throws Exception {
         Path target = directory.resolve("new");
         Files.createDirectories(target.resolve(".gm-restoring/files/node-2"));
