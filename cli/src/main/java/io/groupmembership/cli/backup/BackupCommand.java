@@ -121,6 +121,9 @@ public final class BackupCommand implements Callable<Integer> {
         }
         BackupSource source = source();
         BackupHeader header = write(source);
+        if (invocation.out().checkError()) {
+            return ExitCode.OK; // GmCommand reports why standard output failed, and sets the exit code
+        }
         if (series.isPresent()) {
             series.get().prune(file);
         }
@@ -172,7 +175,8 @@ public final class BackupCommand implements Callable<Integer> {
         if (Files.exists(file) && !force) {
             throw new CliFailure(ExitCode.CONFLICT, file + " exists: choose another name or use --force");
         }
-        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
+        Path parent = file.toAbsolutePath().getParent();
+        if (parent == null || Files.notExists(parent) || Files.isRegularFile(parent)) {
             throw new CliFailure(ExitCode.NOT_FOUND, "the directory of " + file + " does not exist");
         }
     }

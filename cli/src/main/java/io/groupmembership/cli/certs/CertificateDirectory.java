@@ -241,7 +241,7 @@ public record CertificateDirectory(Path path) {
     }
 
     private static List<X509Certificate> certificates(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (Files.notExists(file)) {
             throw new CliFailure(ExitCode.NOT_FOUND, file + " does not exist: gm certs init creates a CA");
         }
         try {

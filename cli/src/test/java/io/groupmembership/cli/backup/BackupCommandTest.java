@@ -6,13 +6,18 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.FakeKubectl;
+import io.groupmembership.cli.GmCommand;
 import io.groupmembership.cli.GmRun;
+import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.backup.BackupFrame;
 import io.groupmembership.protocol.backup.BackupHeader;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +107,38 @@ final class BackupCommandTest {
             assertThat(run.exitCode()).isOne();
             assertThat(run.err()).startsWith("error: ").doesNotContain("java.");
         }
+    }
+
+    @Test
+    void aBackupThatStandardOutputRefusesIsNotReportedAsWritten() throws Exception {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        try (CannedServer node = node();
+                PrintStream full = new PrintStream("/dev/full", StandardCharsets.UTF_8)) {
+            Invocation invocation = new Invocation(
+                    directory,
+                    Map.of(),
+                    InputStream.nullInputStream(),
+                    full,
+                    new PrintStream(err, true, StandardCharsets.UTF_8));
+            GmCommand.run(invocation, "backup", "-", "--admin", node.address());
+
+            assertThat(full.checkError()).isTrue();
+        }
+        assertThat(err.toString(StandardCharsets.UTF_8)).doesNotContain("written");
+    }
+
+    /** A link to itself stands for a closed directory, because root may enter any directory. */
+    @Test
+    void aDirectoryThatCannotBeEnteredIsNotReportedAsMissing() throws Exception {
+        Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+        try (CannedServer node = node()) {
+            assertThat(backup(node, loop + "/file").err())
+                    .contains("error: " + loop)
+                    .doesNotContain("does not exist");
+        }
+        assertThat(GmRun.withInput("", BACKUP, "restore", "-", "--data", loop + "/new")
+                        .err())
+                .contains("you may not write to " + loop);
     }
 
     @Test
