@@ -34,6 +34,12 @@ class ScalingIT {
 
     private static final Duration REST = Duration.ofMillis(400);
 
+    /**
+     * A forced deletion would remove the pod while its process still runs. That process would lose its token, and still
+     * lock the volume of the next pod.
+     */
+    private static final String SHORTEST_GRACE = "--grace-period=1";
+
     private final SystemDeployment operator = SystemDeployment.operator();
     private final Namespace namespace = new Namespace("scaling");
     private ClusterNodes nodes;
@@ -126,7 +132,7 @@ class ScalingIT {
     }
 
     private void deletePod(String name) {
-        namespace.kubectl("delete", "pod", name, "--ignore-not-found", "--grace-period=0", "--force", "--wait=false");
+        namespace.kubectl("delete", "pod", name, "--ignore-not-found", SHORTEST_GRACE, "--wait=false");
     }
 
     /** Each node answers for the members that it monitors. */
@@ -184,8 +190,7 @@ class ScalingIT {
                         "pods",
                         "-l",
                         "app.kubernetes.io/name=groupmembership-operator",
-                        "--grace-period=0",
-                        "--force",
+                        SHORTEST_GRACE,
                         "--wait=false");
     }
 }
