@@ -71,8 +71,17 @@ public final class Main {
         } catch (InvalidSetupException e) {
             exit(ProcessExit.EXIT_CONFIGURATION, e);
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(Main::awaitExit, "stop-limit"));
+        try {
+            Runtime.getRuntime().addShutdownHook(new Thread(Main::awaitExit, "stop-limit"));
+        } catch (IllegalStateException _) {
+            return; // a signal already ends the JVM
+        }
         Quarkus.run(null, Main::exit, arguments);
+    }
+
+    /** Whether a signal arrived before Quarkus could add its shutdown hook. */
+    private static boolean isEarlyStop(Throwable failure) {
+        return failure instanceof IllegalStateException && "Shutdown in progress".equals(failure.getMessage());
     }
 
     /** Keeps the JVM from ending before Quarkus has stopped, and its last lines are written. */
@@ -111,7 +120,7 @@ public final class Main {
      * Prints the failure, if any, and exits. As Quarkus' exit handler, it replaces Quarkus' report of a failed start.
      */
     private static void exit(int exitCode, @Nullable Throwable failure) {
-        if (failure == null) {
+        if (failure == null || isEarlyStop(failure)) {
             QueuedOutput.STANDARD.drain();
             LOG_WRITTEN.release();
             System.exit(exitCode);

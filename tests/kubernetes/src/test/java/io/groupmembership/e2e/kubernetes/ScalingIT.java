@@ -46,6 +46,8 @@ class ScalingIT {
 
     @BeforeAll
     void aClusterOfOne() {
+        operator.containers()
+                .mayExit(1, "the tests kill operators, and the JVM can fail if it has not yet initialized");
         namespace.apply(Manifests.cluster(
                 "demo",
                 1,
