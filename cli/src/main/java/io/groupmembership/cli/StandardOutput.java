@@ -57,12 +57,15 @@ public final class StandardOutput extends PrintStream {
         }
     }
 
-    /** Why not everything was written; empty if it was, or if the reader closed the pipe. */
-    Optional<String> failure() {
+    /** Why not everything was written; empty if it was. */
+    public Optional<String> error() {
         flush();
-        return Optional.ofNullable(target.failure)
-                .map(e -> String.valueOf(e.getMessage()))
-                .filter(message -> !message.contains("Broken pipe"));
+        return Optional.ofNullable(target.failure).map(e -> String.valueOf(e.getMessage()));
+    }
+
+    /** The error, unless it is only that the reader closed the pipe. */
+    Optional<String> failure() {
+        return error().filter(message -> !message.contains("Broken pipe"));
     }
 
     /** From now on, this process ends when its output no longer has a reader, even if it writes nothing. */

@@ -3,6 +3,7 @@ package io.groupmembership.cli.backup;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.StandardOutput;
 import io.groupmembership.cli.http.Connector;
 import io.groupmembership.cli.http.ServerList;
 import io.groupmembership.cli.http.TlsOptions;
@@ -121,9 +122,6 @@ public final class BackupCommand implements Callable<Integer> {
         }
         BackupSource source = source();
         BackupHeader header = write(source);
-        if (invocation.out().checkError()) {
-            return ExitCode.OK; // GmCommand reports why standard output failed, and sets the exit code
-        }
         if (series.isPresent()) {
             series.get().prune(file);
         }
@@ -144,7 +142,15 @@ public final class BackupCommand implements Callable<Integer> {
 
     private BackupHeader write(BackupSource source) throws IOException {
         if (BackupFile.isStandardStream(file)) {
-            return source.copyTo(invocation.out());
+            BackupHeader header = source.copyTo(invocation.out());
+            // other commands may ignore a closed pipe, but here it means that the backup is incomplete
+            if (invocation.out().checkError()) {
+                String reason = invocation.out() instanceof StandardOutput out
+                        ? out.error().map(": "::concat).orElse("")
+                        : "";
+                throw new CliFailure(ExitCode.ERROR, "can't write to standard output" + reason);
+            }
+            return header;
         }
         if (BackupFile.isStream(file)) {
             try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
@@ -176,7 +182,7 @@ public final class BackupCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.CONFLICT, file + " exists: choose another name or use --force");
         }
         Path parent = file.toAbsolutePath().getParent();
-        if (parent == null || Files.notExists(parent) || Files.isRegularFile(parent)) {
+        if (parent == null || Files.notExists(parent) || (Files.exists(parent) && !Files.isDirectory(parent))) {
             throw new CliFailure(ExitCode.NOT_FOUND, "the directory of " + file + " does not exist");
         }
     }

@@ -177,7 +177,7 @@ public final class RestoredDirectory {
     private void refuseIfUsed() throws IOException {
         if (!Files.exists(path)) {
             Path parent = path.getParent();
-            if (parent == null || Files.notExists(parent) || Files.isRegularFile(parent)) {
+            if (parent == null || Files.notExists(parent) || (Files.exists(parent) && !Files.isDirectory(parent))) {
                 throw new CliFailure(ExitCode.NOT_FOUND, "the directory of " + path + " does not exist");
             }
             refuseUnwritable(parent);

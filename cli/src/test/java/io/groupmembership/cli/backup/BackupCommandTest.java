@@ -120,11 +120,13 @@ final class BackupCommandTest {
                     InputStream.nullInputStream(),
                     full,
                     new PrintStream(err, true, StandardCharsets.UTF_8));
-            GmCommand.run(invocation, "backup", "-", "--admin", node.address());
 
-            assertThat(full.checkError()).isTrue();
+            assertThat(GmCommand.run(invocation, "backup", "-", "--admin", node.address()))
+                    .isOne();
         }
-        assertThat(err.toString(StandardCharsets.UTF_8)).doesNotContain("written");
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .startsWith("error: can't write to standard output")
+                .doesNotContain("written");
     }
 
     /** A link to itself stands for a closed directory, because root may enter any directory. */
