@@ -39,6 +39,7 @@ public final class Main {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(25);
 
     private static final int MAX_PORT = 65_535;
+    private static final int EXIT_SIGTERM = 128 + 15;
 
     private static final Semaphore LOG_WRITTEN = new Semaphore(0);
 
@@ -74,14 +75,16 @@ public final class Main {
         try {
             Runtime.getRuntime().addShutdownHook(new Thread(Main::awaitExit, "stop-limit"));
         } catch (IllegalStateException _) {
-            return; // a signal already ends the JVM
+            return; // a signal is already stopping the JVM
         }
         Quarkus.run(null, Main::exit, arguments);
     }
 
-    /** Whether a signal arrived before Quarkus could add its shutdown hook. */
+    /** Whether a signal arrived before Quarkus or a library could add its shutdown hook. */
     private static boolean isEarlyStop(Throwable failure) {
-        return failure instanceof IllegalStateException && "Shutdown in progress".equals(failure.getMessage());
+        Throwable cause = failure.getCause();
+        return (failure instanceof IllegalStateException && "Shutdown in progress".equals(failure.getMessage()))
+                || (cause != null && isEarlyStop(cause));
     }
 
     /** Keeps the JVM from ending before Quarkus has stopped, and its last lines are written. */
@@ -120,10 +123,14 @@ public final class Main {
      * Prints the failure, if any, and exits. As Quarkus' exit handler, it replaces Quarkus' report of a failed start.
      */
     private static void exit(int exitCode, @Nullable Throwable failure) {
-        if (failure == null || isEarlyStop(failure)) {
+        if (failure == null) {
             QueuedOutput.STANDARD.drain();
             LOG_WRITTEN.release();
             System.exit(exitCode);
+            return;
+        }
+        if (isEarlyStop(failure)) {
+            ProcessExit.HALT.exit(EXIT_SIGTERM, "this node was told to stop before it had started");
             return;
         }
         Optional<String> configurationError = StartupErrors.configurationError(failure);

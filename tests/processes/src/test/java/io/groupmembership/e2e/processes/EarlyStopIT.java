@@ -15,16 +15,18 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(StartedResources.class)
 @Tag("long")
 class EarlyStopIT {
-    /** Java itself can fail if the signal arrives before it has called {@code main}. */
-    private static final Duration FIRST_DELAY = Duration.ofMillis(200);
+    private static final Duration FIRST_DELAY = Duration.ofMillis(50);
 
+    /** Each round waits a tenth longer, until the signal is too late to prevent the start. */
     @Test
-    void aNodeThatIsStoppedAtAnyMomentOfItsStartReportsNoFailure(@TempDir Path directory) throws Exception {
+    void aNodeThatIsStoppedBeforeItHasStartedReportsNoFailure(@TempDir Path directory) throws Exception {
         ProcessCluster cluster = ProcessCluster.ofOneNode(directory);
         String node = cluster.nodeIds().getFirst();
         String log = "";
+        int rounds = 0;
         for (Duration delay = FIRST_DELAY; !log.contains("started in"); delay = delay.plus(delay.dividedBy(10))) {
             assertThat(delay).isLessThan(ProcessCluster.TIMEOUT);
+            Files.deleteIfExists(cluster.log(node));
             cluster.start(node);
             Thread.sleep(delay);
 
@@ -32,8 +34,13 @@ class EarlyStopIT {
 
             int status = cluster.exitStatus(node);
             log = Files.readString(cluster.log(node));
-            assertThat(status).as("after %s: %s", delay, log).isIn(0, 143);
-            assertThat(log).doesNotContain("Shutdown in progress");
+            // the JVM itself can fail if the signal arrives before it has called main
+            if (!log.contains("Error occurred during initialization")) {
+                assertThat(status).as("after %s: %s", delay, log).isIn(0, 143);
+                assertThat(log).doesNotContain("could not start");
+            }
+            rounds++;
         }
+        assertThat(rounds).isGreaterThan(1);
     }
 }
