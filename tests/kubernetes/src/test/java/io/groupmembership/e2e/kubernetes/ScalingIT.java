@@ -46,8 +46,6 @@ class ScalingIT {
 
     @BeforeAll
     void aClusterOfOne() {
-        operator.containers()
-                .mayExit(1, "the tests kill operators, and the JVM can fail if it has not yet initialized");
         namespace.apply(Manifests.cluster(
                 "demo",
                 1,
@@ -79,6 +77,7 @@ class ScalingIT {
     @Test
     @Order(2)
     void theOperatorIsKilledAtEachStep() throws Exception {
+        operatorsMayBeKilledEarly();
         try (OperatorStepHook steps = new OperatorStepHook(namespace, "demo", (_, _) -> killOperator())) {
             VerifiedJoinLoad stream = joins("no-operator");
             upAndDown(stream);
@@ -106,6 +105,7 @@ class ScalingIT {
                 "patch", "gmc/demo", "--type=merge", "-p", "{\"spec\":{\"storage\":{\"whenScaled\":\"Retain\"}}}");
         scale(5);
         namespace.containers("demo-[1-4]", "node").mayExit(5, "a node exits after its removal, and after its reset");
+        operatorsMayBeKilledEarly();
         VerifiedJoinLoad stream = joins("retained");
         for (int smaller : List.of(1, 3)) {
             List<String> before = peerIds();
@@ -181,6 +181,10 @@ class ScalingIT {
                 .list()
                 .getItems()
                 .size();
+    }
+
+    private void operatorsMayBeKilledEarly() {
+        operator.containers().mayExit(1, "a JVM that gets SIGTERM while it initializes can exit with 1");
     }
 
     private static void killOperator() {
