@@ -96,7 +96,7 @@ public final class GmCommand implements Callable<Integer> {
 
     /** Fails if output could not be written, for example because the disk is full. */
     private static int checkOutput(Invocation invocation, StandardOutput output) {
-        Optional<String> failure = output.failure();
+        Optional<String> failure = output.errorUnlessPipeClosed();
         failure.ifPresent(reason -> invocation.printErr("error: can't write to standard output: " + reason));
         return failure.isPresent() ? ExitCode.ERROR : ExitCode.OK;
     }
@@ -200,7 +200,7 @@ public final class GmCommand implements Callable<Integer> {
     }
 
     /** Names the exception's class only if the message does not say what went wrong. */
-    static String describe(Exception e) {
+    public static String describe(Exception e) {
         boolean hasReason = e instanceof FileSystemException file
                 ? file.getReason() != null
                 : e.getClass().equals(IOException.class) && e.getMessage() != null;

@@ -63,8 +63,7 @@ public final class StandardOutput extends PrintStream {
         return Optional.ofNullable(target.failure).map(e -> String.valueOf(e.getMessage()));
     }
 
-    /** The error, unless it is only that the reader closed the pipe. */
-    Optional<String> failure() {
+    Optional<String> errorUnlessPipeClosed() {
         return error().filter(message -> !message.contains("Broken pipe"));
     }
 

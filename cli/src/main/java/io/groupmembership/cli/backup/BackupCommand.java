@@ -2,6 +2,7 @@ package io.groupmembership.cli.backup;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
+import io.groupmembership.cli.GmCommand;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.StandardOutput;
 import io.groupmembership.cli.http.Connector;
@@ -121,7 +122,12 @@ public final class BackupCommand implements Callable<Integer> {
             checkTarget();
         }
         BackupSource source = source();
-        BackupHeader header = write(source);
+        BackupHeader header;
+        try {
+            header = write(source);
+        } catch (IOException e) {
+            throw new IOException("can't copy the backup to " + file + ": " + GmCommand.describe(e), e);
+        }
         if (series.isPresent()) {
             series.get().prune(file);
         }

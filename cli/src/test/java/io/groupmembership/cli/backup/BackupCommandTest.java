@@ -100,12 +100,14 @@ final class BackupCommandTest {
     }
 
     @Test
-    void aFailedWriteIsReportedWithoutTheNameOfAJavaClass() throws Exception {
+    void aFailedWriteNamesItsTargetAndNoJavaClass() throws Exception {
         try (CannedServer node = node()) {
             GmRun run = backup(node, "/dev/full");
 
             assertThat(run.exitCode()).isOne();
-            assertThat(run.err()).startsWith("error: ").doesNotContain("java.");
+            assertThat(run.err())
+                    .startsWith("error: can't copy the backup to /dev/full: ")
+                    .doesNotContain("java.");
         }
     }
 
@@ -135,7 +137,7 @@ final class BackupCommandTest {
         Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
         try (CannedServer node = node()) {
             assertThat(backup(node, loop + "/file").err())
-                    .contains("error: " + loop)
+                    .contains("error: can't copy the backup to " + loop + "/file: ")
                     .doesNotContain("does not exist");
         }
         assertThat(GmRun.withInput("", BACKUP, "restore", "-", "--data", loop + "/new")

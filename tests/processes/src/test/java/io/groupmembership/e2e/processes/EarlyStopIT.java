@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EarlyStopIT {
     private static final Duration FIRST_DELAY = Duration.ofMillis(50);
 
-    /** Each round waits a tenth longer, until the signal is too late to prevent the start. */
+    /** Each round waits 10% longer, until the signal is too late to prevent the start. */
     @Test
     void aNodeThatIsStoppedBeforeItHasStartedReportsNoFailure(@TempDir Path directory) throws Exception {
         ProcessCluster cluster = ProcessCluster.ofOneNode(directory);
