@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -184,7 +185,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private void checkTarget() {
-        if (Files.exists(file) && !force) {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !force) {
             throw new CliFailure(ExitCode.CONFLICT, file + " exists: choose another name or use --force");
         }
         Path parent = file.toAbsolutePath().getParent();

@@ -7,20 +7,18 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Where a backup comes from. It goes to a temporary file, readable only by its owner, which is flushed, checked and
  * then renamed: a file with the requested name is always complete.
  */
 abstract class BackupSource {
-    private static final String DRAFT = ".part";
-
     /** Passes the backup to the reader. */
     abstract BackupHeader fetch(Reader reader) throws IOException;
 
@@ -28,18 +26,27 @@ abstract class BackupSource {
     abstract List<String> warnings();
 
     final BackupHeader saveTo(Path file) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + DRAFT);
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        // a fixed name could belong to the user, or to another backup of the same file
+        Path draft = Files.createTempFile(
+                directory,
+                "gm-backup-",
+                ".part",
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        draft.toFile().deleteOnExit();
         try {
             BackupHeader header = fetch(body -> {
                 write(body, draft);
                 try (InputStream written = Files.newInputStream(draft)) {
-                    return BackupFile.verify(written, draft, OutputStream.nullOutputStream());
+                    return BackupFile.verify(written, "the backup", OutputStream.nullOutputStream());
                 }
             });
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel directory =
-                    FileChannel.open(file.toAbsolutePath().resolveSibling("."), StandardOpenOption.READ)) {
-                directory.force(true);
+            // only those who may read a directory can flush it
+            if (Files.isReadable(directory)) {
+                try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                    channel.force(true);
+                }
             }
             return header;
         } finally {
@@ -58,11 +65,8 @@ abstract class BackupSource {
     }
 
     private static void write(InputStream body, Path draft) throws IOException {
-        Files.deleteIfExists(draft);
         try (FileChannel channel = FileChannel.open(
-                draft,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                draft, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS)) {
             OutputStream out = Channels.newOutputStream(channel);
             body.transferTo(out);
             channel.force(true);

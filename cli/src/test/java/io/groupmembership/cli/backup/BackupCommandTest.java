@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class BackupCommandTest {
     private static final String SNAPSHOT = "what a cluster knows";
-    private static final String BACKUP = backup();
+    static final String BACKUP = backup();
 
     @TempDir
     private Path directory = Path.of("");
@@ -368,6 +368,25 @@ final class BackupCommandTest {
         }
         assertThat(link).isSymbolicLink();
         assertThat(file).hasContent(BACKUP);
+    }
+
+    @Test
+    void aBrokenLinkIsKeptUnlessForced() throws Exception {
+        Path link = Files.createSymbolicLink(directory.resolve("latest"), Path.of("gone"));
+        try (CannedServer node = node()) {
+            assertThat(backup(node, link.toString()).exitCode()).isEqualTo(ExitCode.CONFLICT);
+        }
+        assertThat(link).isSymbolicLink();
+    }
+
+    @Test
+    void aBackupLeavesTheOtherFilesOfItsDirectoryAlone() throws Exception {
+        Path theirs = Files.writeString(directory.resolve("file.part"), "before");
+        try (CannedServer node = node()) {
+            assertThat(backup(node, directory + "/file").exitCode()).isZero();
+        }
+        assertThat(theirs).hasContent("before");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("file", "file.part");
     }
 
     private Path pipe(String name) throws IOException, InterruptedException {

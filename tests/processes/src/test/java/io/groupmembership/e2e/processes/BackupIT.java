@@ -106,7 +106,8 @@ class BackupIT {
                 .contains("no node answers at http://" + nobody);
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .doesNotContain("none", "none.part", "cluster.gmbackup.part");
+                    .doesNotContain("none")
+                    .noneMatch(name -> name.endsWith(".part"));
         }
     }
 
