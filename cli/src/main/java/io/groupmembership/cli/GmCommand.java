@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
@@ -209,6 +210,7 @@ public final class GmCommand implements Callable<Integer> {
         }
         return switch (e) {
             case AccessDeniedException _ -> e.getMessage() + ": permission denied";
+            case DirectoryNotEmptyException _ -> e.getMessage() + ": directory not empty";
             case NoSuchFileException _ -> e.getMessage() + ": no such file or directory";
             default -> e.toString();
         };

@@ -21,6 +21,7 @@ import io.groupmembership.protocol.cluster.ClusterFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -126,11 +127,18 @@ public final class BackupCommand implements Callable<Integer> {
         BackupHeader header;
         try {
             header = write(source);
+        } catch (FileAlreadyExistsException e) {
+            throw targetExists();
         } catch (IOException e) {
             throw new IOException("can't copy the backup to " + file + ": " + GmCommand.describe(e), e);
         }
         if (series.isPresent()) {
-            series.get().prune(file);
+            try {
+                series.get().prune(file);
+            } catch (IOException e) {
+                throw new IOException(
+                        "wrote " + file + ", but can't delete older backups: " + GmCommand.describe(e), e);
+            }
         }
         String words =
                 (BackupFile.isStandardStream(file) ? "written: " : "wrote " + file + ": ") + BackupFile.summary(header);
@@ -165,7 +173,7 @@ public final class BackupCommand implements Callable<Integer> {
             }
         }
         // keep a symbolic link, and replace the file it points to
-        return source.saveTo(Files.exists(file) ? file.toRealPath() : file);
+        return source.saveTo(Files.exists(file) ? file.toRealPath() : file, force);
     }
 
     private void checkSource() {
@@ -186,12 +194,16 @@ public final class BackupCommand implements Callable<Integer> {
 
     private void checkTarget() {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !force) {
-            throw new CliFailure(ExitCode.CONFLICT, file + " exists: choose another name or use --force");
+            throw targetExists();
         }
         Path parent = file.toAbsolutePath().getParent();
         if (parent == null || Files.notExists(parent) || (Files.exists(parent) && !Files.isDirectory(parent))) {
             throw new CliFailure(ExitCode.NOT_FOUND, "the directory of " + file + " does not exist");
         }
+    }
+
+    private CliFailure targetExists() {
+        return new CliFailure(ExitCode.CONFLICT, file + " exists: choose another name or use --force");
     }
 
     private BackupSource source() throws IOException {

@@ -7,12 +7,13 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * Where a backup comes from. It goes to a temporary file, readable only by its owner, which is flushed, checked and
@@ -25,14 +26,10 @@ abstract class BackupSource {
     /** What the user must know about the backup, once it was fetched. */
     abstract List<String> warnings();
 
-    final BackupHeader saveTo(Path file) throws IOException {
-        Path directory = file.toAbsolutePath().resolveSibling("");
+    /** Unless it may replace the file, this fails with a {@code FileAlreadyExistsException} if one has appeared. */
+    final BackupHeader saveTo(Path file, boolean replace) throws IOException {
         // a fixed name could belong to the user, or to another backup of the same file
-        Path draft = Files.createTempFile(
-                directory,
-                "gm-backup-",
-                ".part",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Path draft = file.resolveSibling("gm-backup-" + UUID.randomUUID() + ".part");
         draft.toFile().deleteOnExit();
         try {
             BackupHeader header = fetch(body -> {
@@ -41,7 +38,12 @@ abstract class BackupSource {
                     return BackupFile.verify(written, "the backup", OutputStream.nullOutputStream());
                 }
             });
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            if (replace) {
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            } else {
+                Files.move(draft, file);
+            }
+            Path directory = file.toAbsolutePath().resolveSibling(".");
             // only those who may read a directory can flush it
             if (Files.isReadable(directory)) {
                 try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -65,8 +67,11 @@ abstract class BackupSource {
     }
 
     private static void write(InputStream body, Path draft) throws IOException {
+        Files.deleteIfExists(draft);
         try (FileChannel channel = FileChannel.open(
-                draft, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS)) {
+                draft,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             OutputStream out = Channels.newOutputStream(channel);
             body.transferTo(out);
             channel.force(true);

@@ -389,6 +389,33 @@ final class BackupCommandTest {
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("file", "file.part");
     }
 
+    @Test
+    void aFileThatAppearsDuringTheBackupIsKept() {
+        Path file = directory.resolve("file");
+        try (CannedServer node = new CannedServer(exchange -> {
+            Files.writeString(file, "theirs");
+            CannedServer.send(exchange, 200, "application/octet-stream", BACKUP);
+        })) {
+            assertThat(backup(node, file.toString()).exitCode()).isEqualTo(ExitCode.CONFLICT);
+        }
+        assertThat(file).hasContent("theirs");
+        assertThat(directory.toFile().list()).containsExactly("file");
+    }
+
+    @Test
+    void keepSaysThatTheBackupWasWrittenIfAnOldOneCannotBeDeleted() throws IOException {
+        Path old = directory.resolve("20200101T000000Z.gmbackup");
+        Files.createDirectories(old.resolve("content"));
+        try (CannedServer node = node()) {
+            GmRun run = backup(node, directory.toString(), "--keep", "1");
+
+            assertThat(run.exitCode()).isOne();
+            assertThat(run.err())
+                    .startsWith("error: wrote " + directory)
+                    .contains("but can't delete older backups: " + old + ": directory not empty");
+        }
+    }
+
     private Path pipe(String name) throws IOException, InterruptedException {
         Path pipe = directory.resolve(name);
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())

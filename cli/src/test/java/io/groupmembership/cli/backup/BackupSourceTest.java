@@ -20,7 +20,7 @@ final class BackupSourceTest {
         Path file = directory.resolve("file");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("-wx------"));
         try {
-            new FixedBackup().saveTo(file);
+            new FixedBackup().saveTo(file, false);
         } finally {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
