@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackupSourceTest {
-    /** Root may read any directory, so this test belongs to those that also run without root. */
+    /** Root may read any directory, so this test is meaningful only without root. */
     @Test
     void aDirectoryNeedNotBeReadable(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("file");
