@@ -67,7 +67,6 @@ abstract class BackupSource {
     }
 
     private static void write(InputStream body, Path draft) throws IOException {
-        Files.deleteIfExists(draft);
         try (FileChannel channel = FileChannel.open(
                 draft,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
