@@ -32,7 +32,7 @@
 
   <properties>
     <!-- the version of all release files; mvn spotless:apply copies it into charts and manifests -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- for the libraries that applications use -->

@@ -52,7 +52,7 @@ spec:
             - name: gm
               # if your images are in a registry, use the name that gm push printed, remove imagePullPolicy,
               # and give the pod your imagePullSecrets
-              image: groupmembership/cli:0.6.0
+              image: groupmembership/cli:0.7.0
               imagePullPolicy: Never
               args: [backup, /backups, --keep, "14", --server, "https://demo:7700"]
               env:

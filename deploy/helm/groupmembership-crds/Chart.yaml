@@ -2,6 +2,6 @@ apiVersion: v2
 name: groupmembership-crds
 description: The custom resources of groupmembership.io. They stay when the release is uninstalled.
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 kubeVersion: ">=1.29.0-0"

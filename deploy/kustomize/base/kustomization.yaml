@@ -16,4 +16,4 @@ resources:
   - webhook.yaml
 images:
   - name: groupmembership/operator
-    newTag: 0.6.0
+    newTag: 0.7.0

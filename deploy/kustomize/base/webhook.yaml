@@ -39,7 +39,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: groupmembership-webhook}
       containers:
         - name: webhook
-          image: groupmembership/operator:0.6.0
+          image: groupmembership/operator:0.7.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: GM_ROLE, value: webhook}

@@ -24,7 +24,7 @@ record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
      * Matches images that have a health port. It covers only versions that exist, because any other tag may be a user's
      * own for an old image.
      */
-    private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.[4-6]\\.\\d+([-@][^/]*)?");
+    private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.[4-7]\\.\\d+([-@][^/]*)?");
 
     /** Returns the variables that the node needs in addition to {@code spec.env}. */
     List<EnvVar> settings() {

@@ -88,7 +88,7 @@ class ReleasedStateIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"fcad2efe, 7", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8"})
+    @CsvSource({"fcad2efe, 7", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8", "bbe56507, 9"})
     void nodesOnTheVolumesOfAReleaseAnswerAsItDid(String commit, int level) throws Exception {
         unpack(commit, "volumes");
 
@@ -107,7 +107,7 @@ class ReleasedStateIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"fcad2efe, 7", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8"})
+    @CsvSource({"fcad2efe, 7", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8", "bbe56507, 9"})
     void aBackupOfAReleaseIsRestoredAsThatReleaseRestoredIt(String commit, int level) throws Exception {
         cluster = ProcessCluster.open(restore(commit)).startAll();
 

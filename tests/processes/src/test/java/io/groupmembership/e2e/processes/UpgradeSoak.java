@@ -47,6 +47,7 @@ class UpgradeSoak {
     private static final String FOURTH = "e6671448";
     private static final String FIFTH = "940d24bf";
     private static final String SIXTH = "a54b91c6";
+    private static final String SEVENTH = "bbe56507";
 
     /** Of the store; kept members need the rest. */
     private static final double NEARLY_FULL = 0.98;
@@ -262,6 +263,11 @@ class UpgradeSoak {
     @Test
     void aClusterOfTheSixthReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
         goForwardAndBackWhileLeadAndShardsMove(SIXTH, 8, 1);
+    }
+
+    @Test
+    void aClusterOfTheSeventhReleaseGoesForwardAndBackWhileLeadAndShardsMove() throws Exception {
+        goForwardAndBackWhileLeadAndShardsMove(SEVENTH, 9, 1);
     }
 
     /** @param level the highest format level of the release */
