@@ -41,14 +41,13 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- what the product stands on -->
-    <quarkus.platform.version>3.36.1</quarkus.platform.version>
+    <quarkus.platform.version>3.40.2.1</quarkus.platform.version>
     <vertx.version>4.5.38</vertx.version>
     <netty.version>4.1.141.Final</netty.version>
     <jackson.version>2.21.9</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <opentelemetry.version>1.62.0</opentelemetry.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
     <josdk.version>5.3.2</josdk.version>
     <jctools.version>4.0.6</jctools.version>
     <stork.version>2.7.9</stork.version>
@@ -117,12 +116,9 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- newer than the platform, until that has it: the test processes of a module share a file, and earlier versions
-           fail if one reads it while another writes it (quarkusio/quarkus#54579) -->
-      <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-test-common</artifactId><version>3.37.0</version></dependency>
       <!-- nothing uses Brotli, and Maven would choose its native library by the machine that builds -->
       <dependency>
-        <groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>1.23.0</version>
+        <groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>1.24.0</version>
         <exclusions>
           <exclusion><groupId>*</groupId><artifactId>native-linux-x86_64</artifactId></exclusion>
           <exclusion><groupId>*</groupId><artifactId>native-linux-aarch64</artifactId></exclusion>
@@ -145,9 +141,6 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncycastle.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom-alpha</artifactId><version>${opentelemetry.version}-alpha</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.quarkus.platform</groupId><artifactId>quarkus-bom</artifactId><version>${quarkus.platform.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId><version>${project.version}</version></dependency>
@@ -167,6 +160,8 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis.version}</version></dependency>
+      <!-- newer than Ratis's own: it bundles the Netty of the Raft ports -->
+      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis-thirdparty.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-core</artifactId><version>${stork.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>

@@ -6,7 +6,7 @@
   <artifactId>ratis-reports</artifactId>
   <version>1</version>
   <properties>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

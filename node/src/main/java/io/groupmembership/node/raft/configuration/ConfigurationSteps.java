@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * Plans the steps from one Raft configuration to another, one peer at a time, so that each majority before a step
- * shares a node with each majority after it. Larger steps would need joint consensus, which Ratis 3.3.0 drops if the
+ * shares a node with each majority after it. Larger steps would need joint consensus, which Ratis 3.3.1 drops if the
  * leader changes halfway: the new leader continues with the new configuration alone, while others may still elect by
  * the old one.
  *

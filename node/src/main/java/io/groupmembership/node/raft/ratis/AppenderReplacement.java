@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * Replaces a failed log appender, so that Ratis's own faulty restart never runs.
  *
  * <p>An appender can fail in normal operation, for example if an answer changes the next index while it builds a
- * request. Ratis 3.3.0 ({@code LeaderStateImpl.restart}) can then lose the follower until the leader changes:
+ * request. Ratis 3.3.1 ({@code LeaderStateImpl.restart}) can then lose the follower until the leader changes:
  *
  * <ul>
  *   <li>A joining node gets no new appender. Ratis concludes that nobody has to catch up any more, and admits it.

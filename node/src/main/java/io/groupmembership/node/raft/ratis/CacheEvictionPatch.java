@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.ratis;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Prevents a deadlock when a node stops. In Ratis 3.3.0, {@code SegmentedRaftLog.close} holds the log's lock while it
+ * Prevents a deadlock when a node stops. In Ratis 3.3.1, {@code SegmentedRaftLog.close} holds the log's lock while it
  * waits for the thread that evicts cached segments, which may be waiting for that lock. Each new term wakes that
  * thread, and a leader that stops causes a new term.
  */

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds back each chunk of a snapshot until the follower has applied its committed entries.
  *
- * <p>Ratis 3.3.0 writes {@code raft-meta.conf} with each chunk, and from another thread whenever it applies a
+ * <p>Ratis 3.3.1 writes {@code raft-meta.conf} with each chunk, and from another thread whenever it applies a
  * configuration. So a node that is still applying earlier entries could overwrite the snapshot's configuration with an
  * older one, and would count the wrong peers after its next restart.
  *

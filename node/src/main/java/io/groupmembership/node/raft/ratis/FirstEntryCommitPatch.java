@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Keeps a follower from committing a first entry that its leader does not have.
  *
- * <p>If a request names no previous entry, Ratis 3.3.0 commits one entry more than the request has ({@code
+ * <p>If a request names no previous entry, Ratis 3.3.1 commits one entry more than the request has ({@code
  * ServerImplUtils.effectiveCommitIndex}). So a heartbeat commits the first entry of a deposed leader. The follower then
  * refuses to replace that entry, and can't catch up from the log.
  */

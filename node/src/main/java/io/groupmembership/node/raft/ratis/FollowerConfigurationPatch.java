@@ -8,7 +8,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 /**
  * Keeps a follower on the configuration in its log.
  *
- * <p>In Ratis 3.3.0, a follower that receives a log entry forgets all configurations from that entry on, and takes them
+ * <p>In Ratis 3.3.1, a follower that receives a log entry forgets all configurations from that entry on, and takes them
  * again from what was sent with it ({@code ServerState.updateConfiguration}). If an old entry arrives a second time,
  * for example over a replaced connection, a later configuration is lost for good: the follower would vote and stand for
  * election with an outdated one.

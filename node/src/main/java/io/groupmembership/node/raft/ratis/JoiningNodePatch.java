@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts a joining node's election timer exactly when the node receives the configuration that admits it.
  *
- * <p>In Ratis 3.3.0, the first request that is not marked as initializing starts the timer, and lets the node vote.
+ * <p>In Ratis 3.3.1, the first request that is not marked as initializing starts the timer, and lets the node vote.
  * That can be too early, because a heartbeat can overtake the configuration. If the timer then expires, the node
  * assumes that it was removed, and shuts down ({@code LeaderElection.Result.NOT_IN_CONF}). It can also be too late:
  * the configuration may still be marked, and the leader may fail after it. In both cases, the others count on a node

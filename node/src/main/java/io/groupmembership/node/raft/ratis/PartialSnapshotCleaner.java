@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the chunks of snapshots whose transfer broke off. Ratis 3.3.0 receives each attempt in a directory of its own
+ * Deletes the chunks of snapshots whose transfer broke off. Ratis 3.3.1 receives each attempt in a directory of its own
  * ({@code SnapshotManager.appendSnapshot}) and leaves it there, so a few failed attempts would fill the volume.
  */
 record PartialSnapshotCleaner(Supplier<RaftServer> server) implements ServerInterceptor {

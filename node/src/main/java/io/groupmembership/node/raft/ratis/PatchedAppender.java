@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a leader's entries to one follower, and tells it of a commit at once.
  *
- * <p>In Ratis 3.3.0, the commit index is sent with the next entry, or else with the next heartbeat. In a quiet cluster,
+ * <p>In Ratis 3.3.1, the commit index is sent with the next entry, or else with the next heartbeat. In a quiet cluster,
  * a follower would therefore see a change, and serve a read, up to half an election timeout late. (Ratis's appenders do
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
  * busy is lost.) Commits without {@link CommitNotificationPolicy} wait a few milliseconds for the next entry.

@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses requests that are meant for another peer. Ratis 3.3.0 checks only their group. So a node at another peer's
+ * Refuses requests that are meant for another peer. Ratis 3.3.1 checks only their group. So a node at another peer's
  * former address would acknowledge entries in that peer's name, or grant itself that peer's vote.
  */
 public final class RecipientPatch implements ServerInterceptor {

@@ -12,7 +12,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Keeps a late chunk of a snapshot from changing a follower's configuration.
  *
- * <p>Ratis 3.3.0 adopts the configuration that comes with a chunk even if it refuses the chunk
+ * <p>Ratis 3.3.1 adopts the configuration that comes with a chunk even if it refuses the chunk
  * ({@code SnapshotInstallationHandler.installSnapshotImpl}). A leader that was paused could thus put a follower back on
  * nodes that have been replaced since, and the old and the new nodes could both elect a leader.
  */

@@ -7,7 +7,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Reports the end of the threads whose failure Ratis 3.3.0 only logs, or not even that. Without them, a node looks
+ * Reports the end of the threads whose failure Ratis 3.3.1 only logs, or not even that. Without them, a node looks
  * alive, but never stands for election or never writes again.
  *
  * <p>The other threads need no check. A failure of the leader's event thread is an uncaught exception, one of the state

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a node that has missed a change of the nodes vote for a new one.
  *
- * <p>Raft decides a vote by term and log alone (Ongaro's dissertation, section 4.1). Ratis 3.3.0 first refuses every
+ * <p>Raft decides a vote by term and log alone (Ongaro's dissertation, section 4.1). Ratis 3.3.1 first refuses every
  * candidate that the voter's configuration lacks ({@code VoteContext.checkConf}). If that vote is needed, no leader
  * ever sends the voter the newer configuration.
  *
