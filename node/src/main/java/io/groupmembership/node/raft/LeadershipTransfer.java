@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.node.raft.ratis.FailedTransferPatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -33,13 +34,14 @@ public final class LeadershipTransfer {
     public static CompletableFuture<RaftClientReply> transferTo(
             @Nullable RaftPeerId target, RaftServer server, RaftServer.Division division, Duration timeout)
             throws IOException {
-        return server.transferLeadershipAsync(new TransferLeadershipRequest(
+        TransferLeadershipRequest request = new TransferLeadershipRequest(
                 ClientId.randomId(),
                 division.getId(),
                 division.getGroup().getGroupId(),
                 CallId.getAndIncrement(),
                 target,
-                timeout.toMillis()));
+                timeout.toMillis());
+        return server.transferLeadershipAsync(request).whenComplete((_, _) -> FailedTransferPatch.onReply(division));
     }
 
     /** Lets the others elect a leader. Unlike a transfer, this also works during a change of the configuration. */

@@ -17,6 +17,7 @@ import io.groupmembership.node.raft.ratis.FollowerConfigurationPatch;
 import io.groupmembership.node.raft.ratis.InboundReachability;
 import io.groupmembership.node.raft.ratis.LargeEntryQueue;
 import io.groupmembership.node.raft.ratis.LogPurge;
+import io.groupmembership.node.raft.ratis.SnapshotInstallationPatch;
 import io.groupmembership.node.raft.ratis.TransportHooks;
 import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.storage.DamagedDataException;
@@ -199,6 +200,11 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     /** Ratis calls this when another node's snapshot was received, and is about to replace the log. */
     @Override
     public void pause() {
+        try {
+            SnapshotInstallationPatch.prepare(division(getGroupId()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         flushOrHalt("the received part of a snapshot", StorageFlusher::flushReceivedChunks);
         storage.beforeInstall();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -355,7 +361,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         callbacks.onLeaderChanged(newLeaderId);
     }
 
-    /** Flushes the configuration. At this point Ratis has saved it, or has only logged that it could not. */
+    /** Flushes the configuration. At this point Ratis has saved it. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         flushOrHalt("the configuration", files -> {

@@ -50,7 +50,7 @@ class StorageFlusherTest {
             await("the node exits")
                     .atMost(TestCluster.TIMEOUT)
                     .until(() -> cluster.exits().stream()
-                            .anyMatch(end -> end.startsWith(nodeId + ": the configuration can't be saved")));
+                            .anyMatch(end -> end.startsWith(nodeId + ": the Raft division closed")));
         }
     }
 

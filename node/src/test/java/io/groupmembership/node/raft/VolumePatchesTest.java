@@ -86,9 +86,9 @@ class VolumePatchesTest {
     }
 
     @Test
-    void anUnreadableConfigurationIsRefused() throws Exception {
+    void aMissingConfigurationIsRefused() throws Exception {
         delete(LOG);
-        VolumeCopy.truncate(volume.file("raft-meta\\.conf"), 0);
+        delete("raft-meta\\.conf");
 
         assertRefused();
     }

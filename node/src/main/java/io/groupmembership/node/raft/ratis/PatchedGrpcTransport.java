@@ -43,6 +43,7 @@ public final class PatchedGrpcTransport implements RpcType {
                             server.intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
                                     .intercept(new UnknownCandidatePatch(replies::server))
+                                    .intercept(new SnapshotInstallationPatch())
                                     .intercept(new StaleSnapshotPatch(replies::server))
                                     .intercept(new FirstEntryCommitPatch())
                                     .intercept(new PartialSnapshotCleaner(replies::server))

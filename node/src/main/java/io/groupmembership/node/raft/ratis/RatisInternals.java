@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -22,6 +23,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,12 @@ final class RatisInternals {
     private static final Method ADD_APPENDERS =
             method("LeaderStateImpl", "addSenders", Collection.class, long.class, boolean.class);
 
+    private static final Field FOLLOWERS = field(IS_RUNNING.getDeclaringClass(), "followerInfoMap");
+    private static final Field CACHED_FOLLOWERS = field(FOLLOWERS.getType(), "followerInfos");
+    private static final Field TRANSFERS = field(STATE.getDeclaringClass(), "transferLeadership");
+    private static final Field PENDING_TRANSFER = field(TRANSFERS.getType(), "pending");
+    private static final Method TRANSFER_REPLY = method("TransferLeadership$PendingRequest", "getReplyFuture");
+    private static final Field LOG_QUEUE = field(LOG_WRITER.getType(), "queue");
     private static final Method PURGE = method(SegmentedRaftLog.class, "purgeImpl", long.class);
     private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
@@ -150,7 +158,32 @@ final class RatisInternals {
 
     static void startAppender(LeaderState leader, RaftPeer follower, long nextIndex, boolean admitted) {
         Collection<?> added = (Collection<?>) call(ADD_APPENDERS, leader, List.of(follower), nextIndex, admitted);
+        clearCachedFollowers(leader);
         added.forEach(appender -> ((LogAppender) appender).start());
+    }
+
+    /** A leader that is removing itself would otherwise keep waiting for the progress of a replaced appender. */
+    private static void clearCachedFollowers(LeaderState state) {
+        Object followers = read(FOLLOWERS, state);
+        synchronized (followers) {
+            try {
+                CACHED_FOLLOWERS.set(followers, null);
+            } catch (IllegalAccessException e) {
+                throw new LinkageError(CACHED_FOLLOWERS + " can't be written", e);
+            }
+        }
+    }
+
+    /** Forgets the pending leadership transfer if it has been answered. */
+    static void clearAnsweredTransfer(RaftServer.Division division) {
+        AtomicReference<?> pending = (AtomicReference<?>) read(PENDING_TRANSFER, read(TRANSFERS, division));
+        pending.updateAndGet(transfer ->
+                transfer != null && ((Future<?>) call(TRANSFER_REPLY, transfer)).isDone() ? null : transfer);
+    }
+
+    /** Whether tasks wait for the thread that writes the log. The task that it is running does not count. */
+    static boolean hasQueuedWrites(RaftLog log) {
+        return !((DataQueue<?>) read(LOG_QUEUE, read(LOG_WRITER, log))).isEmpty();
     }
 
     /** Deletes the closed segments up to an entry, however few entries remain. */

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads, checks and writes Ratis's {@code raft-meta.conf}: the latest committed peers, as a log entry without a
- * checksum. If Ratis can't read it, it silently continues with the founding peers of the cluster, and so may have a
+ * checksum. If it is missing, Ratis silently continues with the founding peers of the cluster, and so may have a
  * different majority.
  */
 final class ConfigurationFile {

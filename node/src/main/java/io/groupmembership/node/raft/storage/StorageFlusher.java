@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes writes that Ratis 3.3.1 leaves unfinished, before others rely on them. Ratis renames a new vote into place
- * without flushing the directory, flushes nothing of a snapshot that it receives, and only logs a configuration that
- * could not be written. So after a power failure, a node could forget what it had confirmed.
+ * Completes writes that Ratis 3.3.1 leaves unfinished, before others rely on them. Ratis renames a new vote or
+ * configuration into place without flushing the directory, and flushes nothing of a snapshot that it receives. So after
+ * a power failure, a node could forget what it had confirmed.
  *
  * <p>Thread-safe.
  */

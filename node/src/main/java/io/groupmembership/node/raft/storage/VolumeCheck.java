@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks a volume before Ratis reads it, because Ratis silently accepts many kinds of damage: it drops unreadable data
- * at the end of an open segment, deletes a segment with a truncated header, continues without an unreadable
+ * at the end of an open segment, deletes a segment with a truncated header, continues without a missing
  * configuration, and starts empty if a snapshot's digest is damaged.
  *
  * <ol>
