@@ -20,9 +20,13 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 
 /** Ratis servers on loopback that replicate one string. Each has a letter as its id, and the only fault is a lost request. */
@@ -144,7 +148,33 @@ final class Servers implements AutoCloseable {
     }
 
     private static final class Register extends BaseStateMachine {
+        private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
         private volatile Message value = Message.EMPTY;
+
+        @Override
+        public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
+            super.initialize(server, group, raftStorage);
+            storage.init(raftStorage);
+            getLifeCycle().startAndTransition(() -> {});
+        }
+
+        @Override
+        public StateMachineStorage getStateMachineStorage() {
+            return storage;
+        }
+
+        @Override
+        public void pause() {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+
+        /** The content of a snapshot does not matter to any test. */
+        @Override
+        public void reinitialize() {
+            setLastAppliedTermIndex(storage.loadLatestSnapshot().getTermIndex());
+            getLifeCycle().startAndTransition(() -> {});
+        }
 
         @Override
         public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
