@@ -17,7 +17,6 @@ import io.groupmembership.node.raft.ratis.FollowerConfigurationPatch;
 import io.groupmembership.node.raft.ratis.InboundReachability;
 import io.groupmembership.node.raft.ratis.LargeEntryQueue;
 import io.groupmembership.node.raft.ratis.LogPurge;
-import io.groupmembership.node.raft.ratis.SnapshotInstallationPatch;
 import io.groupmembership.node.raft.ratis.TransportHooks;
 import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.storage.DamagedDataException;
@@ -97,7 +96,13 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         LogPosition.Condition condition();
 
+        boolean isJoining();
+
         boolean shouldExitIfRemoved();
+
+        long savedCommitIndex();
+
+        void onDivergence(String difference);
 
         InboundReachability reachability();
 
@@ -110,7 +115,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         void onPeerMessage(PeerMessage message);
 
         /** A configuration was committed, other than the joint one in the middle of a change. */
-        void onConfigurationCommitted(int peers);
+        void onConfigurationCommitted(List<RaftPeerId> peers);
     }
 
     MembershipStateMachine(
@@ -170,8 +175,23 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     @Override
+    public boolean isJoining() {
+        return callbacks.isJoining();
+    }
+
+    @Override
     public boolean shouldExitIfRemoved() {
         return callbacks.shouldExitIfRemoved();
+    }
+
+    @Override
+    public long savedCommitIndex() {
+        return callbacks.savedCommitIndex();
+    }
+
+    @Override
+    public void onDivergence(String difference) {
+        callbacks.onDivergence(difference);
     }
 
     static FormatSupport formatSupportOf(RaftServer.Division division) {
@@ -200,11 +220,6 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     /** Ratis calls this when another node's snapshot was received, and is about to replace the log. */
     @Override
     public void pause() {
-        try {
-            SnapshotInstallationPatch.prepare(division(getGroupId()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
         flushOrHalt("the received part of a snapshot", StorageFlusher::flushReceivedChunks);
         storage.beforeInstall();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -369,7 +384,9 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
             FollowerConfigurationPatch.restoreIfOutdated(division(getGroupId()), term, index, configuration);
         });
         if (configuration.getOldPeersCount() == 0) {
-            callbacks.onConfigurationCommitted(configuration.getPeersCount());
+            callbacks.onConfigurationCommitted(configuration.getPeersList().stream()
+                    .map(peer -> RaftPeerId.valueOf(peer.getId()))
+                    .toList());
         }
     }
 

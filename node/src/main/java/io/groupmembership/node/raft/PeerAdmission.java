@@ -38,6 +38,15 @@ final class PeerAdmission {
         joining = Files.exists(markerFile);
     }
 
+    boolean isJoining() {
+        return joining;
+    }
+
+    /** Records that a committed configuration includes this peer. The marker stays until it has caught up. */
+    void onAdmitted() {
+        joining = false;
+    }
+
     /** Whether the peer's own log says that it was removed. Most removed peers never receive that entry. */
     boolean isRemoved(RaftServer.Division division) {
         RaftConfiguration configuration = division.getRaftConf();
@@ -50,12 +59,10 @@ final class PeerAdmission {
     /**
      * Whether the newest configuration in the log of an admitted peer leaves it out, even if that is still the joint
      * one. Ratis closes such a peer at its next election timeout.
-     *
-     * @param caughtUp shows the admission before the marker is deleted
      */
-    boolean isLeftOut(RaftServer.Division division, boolean caughtUp) {
+    boolean isLeftOut(RaftServer.Division division) {
         Collection<RaftPeer> peers = division.getRaftConf().getCurrentPeers();
-        return (caughtUp || !joining)
+        return !joining
                 && !peers.isEmpty()
                 && peers.stream().noneMatch(peer -> peer.getId().equals(division.getId()));
     }

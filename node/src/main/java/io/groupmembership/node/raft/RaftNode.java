@@ -32,6 +32,7 @@ import io.groupmembership.node.raft.progress.ProgressWatchdog;
 import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.ratis.ClientReconnector;
 import io.groupmembership.node.raft.ratis.InboundReachability;
+import io.groupmembership.node.raft.ratis.PatchedServerRpc;
 import io.groupmembership.node.raft.ratis.ThreadSupervisor;
 import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.FormatGate;
@@ -408,10 +409,7 @@ public final class RaftNode implements Replica {
 
         /** A peer learns of its removal from its own log, or from the leader's order to shut down. */
         private boolean isRemoved() {
-            return obeysShutdownOrder
-                    || division()
-                            .filter(own -> admission.isLeftOut(own, caughtUp))
-                            .isPresent();
+            return obeysShutdownOrder || division().filter(admission::isLeftOut).isPresent();
         }
 
         @Override
@@ -438,14 +436,39 @@ public final class RaftNode implements Replica {
             return parts == null ? LogPosition.Condition.BUSY : parts.conditions.own(isFitToLead());
         }
 
+        @Override
+        public boolean isJoining() {
+            return admission.isJoining();
+        }
+
         /** A node that starts as a removed peer would exit at every start, before anybody could reset it. */
         @Override
         public boolean shouldExitIfRemoved() {
+            if (isJoining()) {
+                // a new leader has replaced its admission, which will be repeated
+                return false;
+            }
             if (warnedOfRemoval.compareAndSet(false, true)) {
                 LOG.warn("{} was removed from its cluster, and no longer takes part in it", peerId);
             }
             obeysShutdownOrder = caughtUp || identity.volume().isEmpty();
             return obeysShutdownOrder;
+        }
+
+        @Override
+        public long savedCommitIndex() {
+            return volume.savedCommitIndex();
+        }
+
+        @Override
+        public void onDivergence(String difference) {
+            // so that the next start finds the difference too, instead of replacing the entries
+            division().ifPresent(volumeSupervisor::saveWatermark);
+            processExit.exit(
+                    ProcessExit.EXIT_STORAGE,
+                    "the log of this node differs from its leader's: " + difference + ". Copy "
+                            + identity.dataDirectory() + " first, because it may hold writes that the others lack. "
+                            + RaftVolume.advice(identity.nodeId()));
         }
 
         @Override
@@ -464,8 +487,11 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public void onConfigurationCommitted(int peers) {
-            formation.openIfReached(peers);
+        public void onConfigurationCommitted(List<RaftPeerId> peers) {
+            formation.openIfReached(peers.size());
+            if (peers.contains(peerId)) {
+                admission.onAdmitted();
+            }
         }
 
         @Override
@@ -793,7 +819,7 @@ public final class RaftNode implements Replica {
     // ---- for administration and metrics
 
     public Optional<RaftServer> server() {
-        return Optional.ofNullable(running).map(ServerParts::server);
+        return Optional.ofNullable(running).map(parts -> ((PatchedServerRpc) parts.server.getServerRpc()).server());
     }
 
     public Optional<RaftServer.Division> division() {

@@ -3,37 +3,23 @@ package io.groupmembership.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.membership.state.SnapshotCodec;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
-import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,13 +33,11 @@ class SnapshotInstallationTest {
     private static final String ON_WRITER_START = "SegmentedRaftLogWorker.runWorker";
 
     private static final long TERM = 5;
-    private static final long NOTHING_COMMITTED = -1;
 
     private final CompletableFuture<Boolean> writerMayStart = new CompletableFuture<>();
     private TestCluster cluster;
     private RaftServer.Division follower;
-    private LeaderRequests leader;
-    private ManagedChannel channel;
+    private ScriptedPeer leader;
 
     @BeforeEach
     void startFollower(@TempDir Path directory) throws IOException {
@@ -62,18 +46,14 @@ class SnapshotInstallationTest {
                 (_, _, _) -> writerMayStart.orTimeout(2, TimeUnit.MINUTES).join());
         cluster = new TestCluster(directory, 3, Duration.ofSeconds(10));
         follower = cluster.start("node-1").division().orElseThrow();
-        leader = new LeaderRequests(RaftPeerId.valueOf(cluster.member("node-2").peerId()), follower);
-        channel = NettyChannelBuilder.forAddress(
-                        "127.0.0.1", cluster.member("node-1").peerPort())
-                .usePlaintext()
-                .build();
+        leader = new ScriptedPeer(cluster.member("node-2").peerId(), cluster.node("node-1"));
     }
 
     @AfterEach
     void stop() {
         writerMayStart.complete(true);
         CodeInjectionForTesting.remove(ON_WRITER_START);
-        channel.shutdownNow();
+        leader.close();
         cluster.close();
     }
 
@@ -145,16 +125,8 @@ class SnapshotInstallationTest {
     }
 
     private CompletableFuture<AppendResult> append(long term, long first, long last) {
-        AppendEntriesRequestProto.Builder request =
-                leader.after(term, first - 1).setLeaderTerm(term).setLeaderCommit(NOTHING_COMMITTED);
-        for (long index = first; index <= last; index++) {
-            request.addEntries(LogProtoUtils.toLogEntryProto(NOTHING_COMMITTED, term, index));
-        }
-        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
-        RaftServerProtocolServiceGrpc.newStub(channel)
-                .appendEntries(completing(reply))
-                .onNext(request.build());
-        return reply.thenApply(AppendEntriesReplyProto::getResult);
+        return leader.send(leader.entries(term, TermIndex.valueOf(term, first - 1), (int) (last - first + 1)))
+                .thenApply(AppendEntriesReplyProto::getResult);
     }
 
     /** Tries again after a refusal, as a leader does. */
@@ -169,48 +141,13 @@ class SnapshotInstallationTest {
 
     /** Sends the snapshot of an empty state, in one chunk. */
     private CompletableFuture<InstallSnapshotResult> sendSnapshot(long term, long index) throws IOException {
-        ByteArrayOutputStream state = new ByteArrayOutputStream();
-        SnapshotCodec.write(new MembershipState(cluster.node("node-1").read(MembershipState::clusterId)), state);
-        InstallSnapshotRequestProto request = InstallSnapshotRequestProto.newBuilder()
-                .setServerRequest(leader.after(term, -1).getServerRequest())
-                .setLeaderTerm(term)
-                .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
-                        .setRequestId(UUID.randomUUID().toString())
-                        .setTermIndex(TermIndex.valueOf(term, index).toProto())
-                        .addFileChunks(FileChunkProto.newBuilder()
-                                .setFilename("sm/" + SimpleStateMachineStorage.getSnapshotFileName(term, index))
-                                .setData(ByteString.copyFrom(state.toByteArray()))
-                                .setFileDigest(
-                                        ByteString.copyFrom(MD5FileUtil.newMD5().digest(state.toByteArray())))
-                                .setDone(true))
-                        .setDone(true))
+        InstallSnapshotRequestProto request = leader.snapshot(term, TermIndex.valueOf(term, index)).toBuilder()
                 .setLastRaftConfigurationLogEntryProto(LogProtoUtils.toLogEntryProto(
                         ServerImplUtils.newRaftConfiguration(
                                 List.copyOf(follower.getGroup().getPeers()), List.of()),
                         term,
                         index))
                 .build();
-        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
-        RaftServerProtocolServiceGrpc.newStub(channel)
-                .installSnapshot(completing(reply))
-                .onNext(request);
-        return reply.thenApply(InstallSnapshotReplyProto::getResult);
-    }
-
-    private static <A> StreamObserver<A> completing(CompletableFuture<A> reply) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(A answer) {
-                reply.complete(answer);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                reply.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
+        return leader.send(request).thenApply(InstallSnapshotReplyProto::getResult);
     }
 }

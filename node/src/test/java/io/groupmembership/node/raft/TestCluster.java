@@ -248,6 +248,15 @@ public final class TestCluster implements AutoCloseable {
         return settings(identity, OptionalInt.empty());
     }
 
+    public static NodeSettings settings(NodeIdentity identity, Duration electionTimeout) {
+        return new Settings(
+                identity.nodeId(),
+                identity.dataDirectory().resolveSibling(""),
+                electionTimeout,
+                PRODUCTION_REQUEST_TIMEOUT,
+                OptionalInt.empty());
+    }
+
     static NodeSettings settingsForAStableLeader(NodeIdentity identity) {
         return new Settings(
                 identity.nodeId(),

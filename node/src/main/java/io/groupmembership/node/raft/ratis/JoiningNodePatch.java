@@ -14,7 +14,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.LifeCycle;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a joining node's election timer exactly when the node receives the configuration that admits it.
@@ -27,13 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If that leaves them without a majority, no leader ever sends the configuration. So a request for this node's vote
  * lets it vote too, as Raft requires: the candidate has proved that it counts on this node. The node does not stand for
- * election itself until it is admitted.
+ * election itself until it is admitted, and stops doing so if the next leader replaces that entry.
  */
 final class JoiningNodePatch implements ServerInterceptor {
     private final Supplier<RaftServer> server;
-
-    /** Set while this node votes without being in its own configuration. */
-    private volatile RaftServer.@Nullable Division voteOnlyDivision;
 
     JoiningNodePatch(Supplier<RaftServer> server) {
         this.server = server;
@@ -54,7 +50,6 @@ final class JoiningNodePatch implements ServerInterceptor {
                         message instanceof AppendEntriesRequestProto request
                                 ? (Q) withInitializingFlag(request)
                                 : message);
-                resumeElectionsIfAdmitted();
             }
         };
     }
@@ -66,20 +61,23 @@ final class JoiningNodePatch implements ServerInterceptor {
         // Ratis holds this lock when an append starts the node
         synchronized (division) {
             if (isStarting(division)) {
-                RatisInternals.pauseElections(division, true);
-                voteOnlyDivision = division;
+                RatisInternals.pauseElections(division, !isInConfiguration(division));
                 RatisInternals.startAsFollower(division);
-                resumeElectionsIfAdmitted();
             }
         }
     }
 
-    private void resumeElectionsIfAdmitted() {
-        RaftServer.Division division = voteOnlyDivision;
-        if (division != null && division.getRaftConf().getPeer(division.getId()) != null) {
-            RatisInternals.pauseElections(division, false);
-            voteOnlyDivision = null;
+    /** Call this after each of a leader's requests, while still holding the division's lock. */
+    static void standOnlyIfAdmitted(RaftServer.Division division) {
+        boolean isIn = isInConfiguration(division);
+        // a peer that was removed shuts down at its next election
+        if (isIn || TransportHooks.of(division).isJoining()) {
+            RatisInternals.pauseElections(division, !isIn);
         }
+    }
+
+    private static boolean isInConfiguration(RaftServer.Division division) {
+        return division.getRaftConf().getPeer(division.getId()) != null;
     }
 
     private static boolean isStarting(RaftServer.Division division) {

@@ -15,8 +15,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Ratis's gRPC, with this package's workarounds. It flushes data to the disk before others rely on it
- * ({@link FlushBeforeReplyPatch}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead
+ * Ratis's gRPC, with this package's workarounds. It keeps Raft's rules for appends ({@link PatchedServer}), flushes
+ * data to the disk before others rely on it ({@link FlushBeforeReplyPatch}), sends entries and commits promptly ({@link PatchedAppender}), replaces dead
  * connections ({@link VoteReconnectPolicy}, {@link FollowerReconnectPolicy}), and keeps followers from getting lost
  * ({@link JoiningNodePatch}, {@link UnknownCandidatePatch}, {@link AppenderReplacement}).
  *
@@ -43,7 +43,6 @@ public final class PatchedGrpcTransport implements RpcType {
                             server.intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
                                     .intercept(new UnknownCandidatePatch(replies::server))
-                                    .intercept(new SnapshotInstallationPatch())
                                     .intercept(new StaleSnapshotPatch(replies::server))
                                     .intercept(new FirstEntryCommitPatch())
                                     .intercept(new PartialSnapshotCleaner(replies::server))
@@ -69,8 +68,9 @@ public final class PatchedGrpcTransport implements RpcType {
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
             replies.setServer(server);
+            PatchedServer patched = new PatchedServer(server);
             return new PatchedServerRpc(
-                    (GrpcServicesImpl) super.newRaftServerRpc(SameThreadRequests.of(server)), replies, transfers);
+                    (GrpcServicesImpl) super.newRaftServerRpc(patched.asServer()), patched, replies, transfers);
         }
 
         @Override

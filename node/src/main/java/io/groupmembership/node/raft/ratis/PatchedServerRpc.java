@@ -33,13 +33,21 @@ public final class PatchedServerRpc implements GrpcServices {
 
     private final VoteReconnectPolicy votes = new VoteReconnectPolicy(VOTE_TIMEOUT);
     private final GrpcServicesImpl grpc;
+    private final PatchedServer server;
     private final FlushBeforeReplyPatch replies;
     private final InboundTransfers transfers;
 
-    PatchedServerRpc(GrpcServicesImpl grpc, FlushBeforeReplyPatch replies, InboundTransfers transfers) {
+    PatchedServerRpc(
+            GrpcServicesImpl grpc, PatchedServer server, FlushBeforeReplyPatch replies, InboundTransfers transfers) {
         this.grpc = grpc;
+        this.server = server;
         this.replies = replies;
         this.transfers = transfers;
+    }
+
+    /** Returns the server as other nodes reach it, with the patches of {@link PatchedServer}. */
+    public RaftServer server() {
+        return server.asServer();
     }
 
     /** Whether a part of a large message has arrived within the last second. */
@@ -58,10 +66,14 @@ public final class PatchedServerRpc implements GrpcServices {
         if (!node.isFitToLead()) {
             throw new IOException("this node makes no progress, so it asks for no votes");
         }
+        if (server.confirmations().isFlushPending()) {
+            throw new IOException("this node is still replacing entries, so it asks for no votes");
+        }
         // a candidate has voted for itself
         node.beforeVote();
         RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         Optional<RaftServer.Division> division = Divisions.of(replies.server(), request.getServerRequest());
+        division.ifPresent(ElectionLockPatch::install);
         // the short timeout of the first election is also how long a candidate waits for the answers
         division.ifPresent(RatisInternals::endFirstElection);
         int factor = division.map(ElectionTimeout::factor).orElse(1);

@@ -1,10 +1,12 @@
 package io.groupmembership.node.raft.ratis;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,7 +25,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.AwaitToRun;
-import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,14 @@ final class RatisInternals {
     private static final Field ELECTION = field(ROLE.getReturnType(), "leaderElection");
     private static final Field ELECTION_THREAD =
             field(method("LeaderElection", "run").getDeclaringClass(), "daemon");
+    private static final Field ELECTION_ADAPTER = field(ELECTION_THREAD.getDeclaringClass(), "server");
+    private static final Field STARTED = field(STATE.getDeclaringClass(), "startComplete");
     private static final Field LOG_WRITER = field(SegmentedRaftLog.class, "fileLogWorker");
     private static final Field LOG_EXECUTOR = field(LOG_WRITER.getType(), "workerThreadExecutor");
+    private static final Class<?> SEGMENTS = type("raftlog.segmented.SegmentedRaftLogCache$TruncationSegments");
+    private static final Object NO_SEGMENTS = noSegments();
+    private static final Method QUEUE_PURGE = method(LOG_WRITER.getType(), "purge", SEGMENTS);
+    private static final Method TASK_FUTURE = method(QUEUE_PURGE.getReturnType(), "getFuture");
     private static final Method IS_RUNNING = method("LeaderStateImpl", "isRunning");
     private static final Method APPENDER = method("LeaderStateImpl", "getLogAppender", RaftPeerId.class);
     private static final Method REMOVE_APPENDERS = method("LeaderStateImpl", "stopAndRemoveSenders", Collection.class);
@@ -68,7 +75,6 @@ final class RatisInternals {
     private static final Field TRANSFERS = field(STATE.getDeclaringClass(), "transferLeadership");
     private static final Field PENDING_TRANSFER = field(TRANSFERS.getType(), "pending");
     private static final Method TRANSFER_REPLY = method("TransferLeadership$PendingRequest", "getReplyFuture");
-    private static final Field LOG_QUEUE = field(LOG_WRITER.getType(), "queue");
     private static final Method PURGE = method(SegmentedRaftLog.class, "purgeImpl", long.class);
     private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
@@ -107,6 +113,20 @@ final class RatisInternals {
         call(SAVE_VOTE, call(STATE, division));
     }
 
+    /**
+     * Becomes a follower in the current term, without waiting for the threads of the previous role. The caller must hold
+     * the division's lock.
+     */
+    static void stepDown(RaftServer.Division division) {
+        long term = division.getInfo().getCurrentTerm();
+        call(FOLLOW, division, term, false, false, "a leader's request", new AtomicBoolean());
+    }
+
+    /** Whether the division has loaded its term and its log. */
+    static boolean hasStarted(RaftServer.Division division) {
+        return ((AtomicBoolean) read(STARTED, division)).get();
+    }
+
     /** Lets a node that is starting vote, and starts its election timer. */
     static void startAsFollower(RaftServer.Division division) {
         call(START_AS, division, RaftPeerRole.FOLLOWER);
@@ -136,6 +156,15 @@ final class RatisInternals {
         return ofRole(ELECTION, division).map(election -> (Thread) read(ELECTION_THREAD, election));
     }
 
+    /** Returns the object through which a candidate's election uses the division. */
+    static Optional<Object> electionAdapter(RaftServer.Division division) {
+        return ofRole(ELECTION, division).map(election -> read(ELECTION_ADAPTER, election));
+    }
+
+    static void setElectionAdapter(RaftServer.Division division, Object adapter) {
+        ofRole(ELECTION, division).ifPresent(election -> write(ELECTION_ADAPTER, election, adapter));
+    }
+
     private static Optional<Object> ofRole(Field reference, RaftServer.Division division) {
         return Optional.ofNullable(((AtomicReference<?>) read(reference, call(ROLE, division))).get());
     }
@@ -143,6 +172,24 @@ final class RatisInternals {
     /** Returns an executor with one thread. Its only task writes the log, until that is closed. */
     static Executor logExecutor(RaftLog log) {
         return (Executor) read(LOG_EXECUTOR, read(LOG_WRITER, log));
+    }
+
+    /**
+     * Completes once all changes of the log so far are on the disk. It queues a purge of nothing, because the log's writer
+     * flushes before each task that is not a write.
+     */
+    static CompletableFuture<?> whenFlushed(RaftLog log) {
+        return (CompletableFuture<?>) call(TASK_FUTURE, call(QUEUE_PURGE, read(LOG_WRITER, log), NO_SEGMENTS));
+    }
+
+    private static Object noSegments() {
+        try {
+            Constructor<?> constructor = SEGMENTS.getDeclaredConstructors()[0];
+            constructor.setAccessible(true);
+            return constructor.newInstance("flush", null, List.of());
+        } catch (ReflectiveOperationException e) {
+            throw missing("constructor of " + SEGMENTS.getSimpleName(), e);
+        }
     }
 
     /** Whether the appender's leader still leads, and still uses it. */
@@ -166,11 +213,7 @@ final class RatisInternals {
     private static void clearCachedFollowers(LeaderState state) {
         Object followers = read(FOLLOWERS, state);
         synchronized (followers) {
-            try {
-                CACHED_FOLLOWERS.set(followers, null);
-            } catch (IllegalAccessException e) {
-                throw new LinkageError(CACHED_FOLLOWERS + " can't be written", e);
-            }
+            write(CACHED_FOLLOWERS, followers, null);
         }
     }
 
@@ -181,22 +224,13 @@ final class RatisInternals {
                 transfer != null && ((Future<?>) call(TRANSFER_REPLY, transfer)).isDone() ? null : transfer);
     }
 
-    /** Whether tasks wait for the thread that writes the log. The task that it is running does not count. */
-    static boolean hasQueuedWrites(RaftLog log) {
-        return !((DataQueue<?>) read(LOG_QUEUE, read(LOG_WRITER, log))).isEmpty();
-    }
-
     /** Deletes the closed segments up to an entry, however few entries remain. */
     static void purge(RaftLog log, long index) {
         call(PURGE, log, index);
     }
 
     static void setMaxTimeout(RaftServer.Division division, TimeDuration timeout) {
-        try {
-            MAX_TIMEOUT.set(division.properties(), timeout);
-        } catch (IllegalAccessException e) {
-            throw new LinkageError(MAX_TIMEOUT + " can't be written", e);
-        }
+        write(MAX_TIMEOUT, division.properties(), timeout);
     }
 
     static AwaitToRun cacheEviction(RaftLog log) {
@@ -214,16 +248,16 @@ final class RatisInternals {
         return streams != null && !((CallStreamObserver<?>) read(ENTRY_STREAM, streams)).isReady();
     }
 
-    private static Method method(String className, String name, Class<?>... parameters) {
+    private static Class<?> type(String name) {
         try {
-            return method(
-                    Class.forName(
-                            "org.apache.ratis.server.impl." + className, false, RaftServer.class.getClassLoader()),
-                    name,
-                    parameters);
+            return Class.forName("org.apache.ratis.server." + name, false, RaftServer.class.getClassLoader());
         } catch (ClassNotFoundException e) {
-            throw missing(className, e);
+            throw missing(name, e);
         }
+    }
+
+    private static Method method(String className, String name, Class<?>... parameters) {
+        return method(type("impl." + className), name, parameters);
     }
 
     private static Method method(Class<?> type, String name, Class<?>... parameters) {
@@ -255,6 +289,14 @@ final class RatisInternals {
             return field.get(target);
         } catch (IllegalAccessException e) {
             throw new LinkageError(field + " can't be read", e);
+        }
+    }
+
+    private static void write(Field field, Object target, @Nullable Object value) {
+        try {
+            field.set(target, value);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(field + " can't be written", e);
         }
     }
 

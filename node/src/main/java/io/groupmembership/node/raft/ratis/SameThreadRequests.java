@@ -1,29 +1,23 @@
 package io.groupmembership.node.raft.ratis;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Submits requests on the caller's thread. Ratis's server hands each to another thread and waits for that, which costs
  * two thread switches and frees no thread. It also keeps the streams of other nodes open while a new leader is not ready.
  */
-public record SameThreadRequests(RaftServer server) implements InvocationHandler {
-    /** Returns a proxy of the server that submits client requests on the caller's thread. */
-    static RaftServer of(RaftServer server) {
-        return (RaftServer) Proxy.newProxyInstance(
-                SameThreadRequests.class.getClassLoader(),
-                new Class<?>[] {RaftServer.class},
-                new SameThreadRequests(server));
+public final class SameThreadRequests {
+    private SameThreadRequests() {}
+
+    /** Submits a request that another node has sent. */
+    static CompletableFuture<RaftClientReply> submitForPeer(RaftServer server, RaftClientRequest request) {
+        return submitInTurn(server, request).thenApply(reply -> withoutNotReadyReason(request, reply));
     }
 
     /** Submits a request, after its wait in the {@link LargeEntryQueue} if it is a large batch. */
@@ -57,18 +51,5 @@ public record SameThreadRequests(RaftServer server) implements InvocationHandler
     /** Returns a refusal without a reason, after which the client keeps its stream. */
     static RaftClientReply refusal(RaftClientRequest request) {
         return RaftClientReply.newBuilder().setRequest(request).build();
-    }
-
-    @Override
-    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("submitClientRequestAsync")) {
-            RaftClientRequest request = (RaftClientRequest) arguments[0];
-            return submitInTurn(server, request).thenApply(reply -> withoutNotReadyReason(request, reply));
-        }
-        try {
-            return method.invoke(server, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
     }
 }

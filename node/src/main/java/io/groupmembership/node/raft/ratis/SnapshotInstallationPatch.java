@@ -2,23 +2,19 @@ package io.groupmembership.node.raft.ratis;
 
 import io.groupmembership.node.identity.DurableFile;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageImpl;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.TimeDuration;
 
 /**
- * Prepares a follower for a snapshot that has arrived completely. Ratis 3.3.1 assumes that the log is idle and ends
- * before the snapshot does ({@code SegmentedRaftLog.onSnapshotInstalled}), and saves the configuration too late.
+ * Prepares a follower for the last chunk of a snapshot. Ratis 3.3.1 assumes that the log is idle and ends before the
+ * snapshot does ({@code SegmentedRaftLog.onSnapshotInstalled}), and saves the configuration too late.
  *
  * <ol>
  *   <li>Queued writes must finish. Ratis would drop them, and never answer their requests.
@@ -30,40 +26,27 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *       state with the old peers.
  * </ol>
  */
-public final class SnapshotInstallationPatch implements ServerInterceptor {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
+final class SnapshotInstallationPatch {
+    private static final TimeDuration TIMEOUT = TimeDuration.valueOf(10, TimeUnit.SECONDS);
 
-    /** The chunk that Ratis is handling on this thread. It does not pass it to the state machine. */
-    private static final ScopedValue<InstallSnapshotRequestProto> CHUNK = ScopedValue.newInstance();
-
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            @Override
-            public void onMessage(Q message) {
-                if (message instanceof InstallSnapshotRequestProto chunk) {
-                    ScopedValue.where(CHUNK, chunk).run(() -> super.onMessage(message));
-                } else {
-                    super.onMessage(message);
-                }
-            }
-        };
-    }
+    private SnapshotInstallationPatch() {}
 
     /**
-     * Call this when Ratis pauses the state machine. It then holds the division's lock, so no entry can arrive before
+     * Returns the chunk to pass to Ratis. The caller must hold the division's lock, so that no entry can arrive before
      * the installation. An exception refuses the snapshot, and the leader tries again.
      */
-    public static void prepare(RaftServer.Division division) throws IOException {
-        InstallSnapshotRequestProto chunk = CHUNK.get();
+    static InstallSnapshotRequestProto prepare(RaftServer.Division division, InstallSnapshotRequestProto chunk)
+            throws IOException {
+        if (!chunk.getSnapshotChunk().getDone()) {
+            return chunk;
+        }
         TermIndex last = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
         RaftLog log = division.getRaftLog();
         awaitQueuedWrites(log);
-        if (log.contains(last)) {
+        if (log.contains(last) || log.getLastCommittedIndex() >= last.getIndex()) {
             var _ = log.updateCommitIndex(last.getIndex(), last.getTerm(), false);
-            throw new IOException("the log already has the entries of this snapshot");
+            // Ratis answers that it has the snapshot, but would still forget the later configurations in its log
+            return chunk.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
         }
         if (log.getNextIndex() > last.getIndex()) {
             // the earlier entries may be committed, so they must stay until the snapshot is in place
@@ -73,17 +56,11 @@ public final class SnapshotInstallationPatch implements ServerInterceptor {
         if (chunk.hasLastRaftConfigurationLogEntryProto()) {
             saveConfiguration(division, chunk);
         }
+        return chunk;
     }
 
     private static void awaitQueuedWrites(RaftLog log) throws IOException {
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-        // the flush index alone could still refer to entries whose truncation is queued
-        while (RatisInternals.hasQueuedWrites(log) || log.getFlushIndex() != log.getNextIndex() - 1) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException("the log is still being written");
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
+        IOUtils.getFromFuture(RatisInternals.whenFlushed(log), () -> "the log's queued writes", TIMEOUT);
     }
 
     private static void saveConfiguration(RaftServer.Division division, InstallSnapshotRequestProto chunk)

@@ -24,8 +24,17 @@ public interface TransportHooks {
     /** Whether this node may ask for votes. */
     boolean isFitToLead();
 
+    /** Whether this peer has not yet seen a committed configuration that admits it. */
+    boolean isJoining();
+
     /** Called when the leader answers that this peer was removed. Returns whether the node exits because of that. */
     boolean shouldExitIfRemoved();
+
+    /** Returns the highest commit index that this node has recorded on its volume, also before a restart. */
+    long savedCommitIndex();
+
+    /** Called if this node's committed log differs from its leader's. It ends the process. */
+    void onDivergence(String difference);
 
     /** Called before a vote, or a request for one, is sent. */
     void beforeVote();

@@ -41,7 +41,7 @@ public final class RaftVolume {
     private final Path group;
     private final Path current;
     private final WatermarkFile watermarkFile;
-    private Watermark last;
+    private volatile Watermark last;
     private Optional<LogSegment.OpenSegment> openSegment = Optional.empty();
 
     /** @param storage the directory in which Ratis keeps its groups */
@@ -155,6 +155,11 @@ public final class RaftVolume {
         return now.equals(openSegment)
                 ? Optional.empty()
                 : now.map(other -> other.file() + " was replaced by another file");
+    }
+
+    /** Returns the last entry that the watermark records as committed and on this disk; -1 if there is none. */
+    public long savedCommitIndex() {
+        return last.index();
     }
 
     /**

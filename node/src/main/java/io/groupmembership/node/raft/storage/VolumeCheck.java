@@ -87,6 +87,10 @@ final class VolumeCheck {
             delete(log, snapshotIndex);
             return List.of();
         }
+        if (!log.isEmpty()) {
+            // Ratis takes all that it reads for flushed, but the process may have died between a write and its sync
+            DurableFile.sync(log.getLast().file());
+        }
         return log;
     }
 

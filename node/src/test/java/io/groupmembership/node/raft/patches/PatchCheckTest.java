@@ -24,7 +24,13 @@ class PatchCheckTest {
 
     /** The classes of {@code raft.ratis} that only serve the patches. */
     private static final Set<String> SUPPORT = Set.of(
-            "package-info", "Divisions", "MessageHeaders", "PatchedGrpcTransport", "RatisInternals", "TransportHooks");
+            "package-info",
+            "Divisions",
+            "MessageHeaders",
+            "PatchedGrpcTransport",
+            "PatchedServer",
+            "RatisInternals",
+            "TransportHooks");
 
     private record Row(String patch, String checks) {}
 

@@ -124,6 +124,23 @@ class JoiningNodePatchTest {
         assertWaitsForItsAdmission();
     }
 
+    @Test
+    void anAdmissionThatTheNextLeaderReplacesDoesNotEndIt() throws Exception {
+        assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
+        AppendEntriesRequestProto.Builder replacement = configuration(1, LEADER).setLeaderTerm(TERM + 1);
+        replacement.getEntriesBuilder(0).setTerm(TERM + 1);
+
+        assertThat(send(replacement)).isEqualTo(AppendResult.SUCCESS);
+
+        Thread.sleep(SILENCE.multipliedBy(ElectionTimeout.factor(division)));
+        assertThat(ends).as("exits after the admission was replaced").isEmpty();
+        AppendEntriesRequestProto.Builder again = configuration(2, LEADER, self).setLeaderTerm(TERM + 1);
+        again.getPreviousLogBuilder().setTerm(TERM + 1);
+        again.getEntriesBuilder(0).setTerm(TERM + 1);
+        assertThat(send(again)).isEqualTo(AppendResult.SUCCESS);
+        awaitCandidate();
+    }
+
     /** Ratis sends the configuration before it records that the node has caught up. */
     @Test
     void itTakesPartOnceItIsAdmittedAlthoughTheLeaderSaysThatItIsInitializing() throws Exception {

@@ -1,0 +1,58 @@
+package io.groupmembership.node.raft.ratis;
+
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/**
+ * Ends a node whose committed log differs from its leader's. Raft rules that out, so it proves a defect or a mixed-up
+ * volume. Ratis only refuses such a request, and the node would go on with a state that nobody else has.
+ *
+ * <p>The caller must hold the division's lock, and must have checked the request's group, recipient and term.
+ */
+final class DivergenceCheck {
+    private DivergenceCheck() {}
+
+    static void check(RaftServer.Division division, AppendEntriesRequestProto request) {
+        if (request.hasPreviousLog()) {
+            check(
+                    division,
+                    request.getPreviousLog().getTerm(),
+                    request.getPreviousLog().getIndex());
+        }
+        for (LogEntryProto entry : request.getEntriesList()) {
+            check(division, entry.getTerm(), entry.getIndex());
+        }
+    }
+
+    static void check(RaftServer.Division division, InstallSnapshotRequestProto chunk) {
+        TermIndex last = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
+        check(division, last.getTerm(), last.getIndex());
+    }
+
+    private static void check(RaftServer.Division division, long term, long index) {
+        TransportHooks node = TransportHooks.of(division);
+        // Ratis forgets its commit index in a restart, and would then replace the entries that differ
+        long committed = Math.max(division.getRaftLog().getLastCommittedIndex(), node.savedCommitIndex());
+        // no entry has term 0: that is an empty field
+        if (term == 0 || index > committed) {
+            return;
+        }
+        Optional.ofNullable(division.getRaftLog().getTermIndex(index))
+                .filter(own -> own.getTerm() != term && !isReplacedBySnapshot(division, index))
+                .ifPresent(own -> node.onDivergence("entry " + index + " is committed here with term " + own.getTerm()
+                        + ", but the leader has it with term " + term));
+    }
+
+    /** Whether the entry belongs to a log that does not lead up to the snapshot. This node has never applied it. */
+    private static boolean isReplacedBySnapshot(RaftServer.Division division, long index) {
+        SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+        return snapshot != null
+                && index <= snapshot.getIndex()
+                && !division.getRaftLog().contains(snapshot.getTermIndex());
+    }
+}
