@@ -25,3 +25,20 @@ jobs:
           docker run --rm --init --privileged --cgroupns=host --volume /var/lib/docker --volume "$PWD:/source:ro" --env CI=true debian:12 sh -c
           'apt-get update -qq && apt-get install -qqy git curl ca-certificates && cp -r /source /build &&
           /build/gm test --tools && /build/gm test --long ${{ matrix.part }}/8'
+  adversary:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: ./gm soak adversary --minutes 60
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: adversary
+          path: target/gm/adversary

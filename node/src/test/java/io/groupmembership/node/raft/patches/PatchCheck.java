@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 final class PatchCheck {
     private static final Duration TIMEOUT_PER_TEST = Duration.ofMinutes(10);
-    private static final List<String> JVM = List.of(
+    static final List<String> JVM = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-ea",
             "-XX:TieredStopAtLevel=1",
@@ -40,9 +40,7 @@ final class PatchCheck {
         List<Patch> patches = Patch.readAll().stream()
                 .filter(patch -> names.isEmpty() || names.contains(patch.name()))
                 .toList();
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
+        endChildrenAtExit();
         PatchCheck check = new PatchCheck(Path.of(arguments[0]));
         long confirmed = 0;
         for (List<Patch> ofOneModule : patches.stream()
@@ -53,6 +51,12 @@ final class PatchCheck {
         System.out.printf(
                 "%d of %d patches are confirmed; the logs are in %s%n", confirmed, patches.size(), check.logs);
         System.exit(confirmed > 0 && confirmed == patches.size() ? 0 : 1);
+    }
+
+    static void endChildrenAtExit() {
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
     }
 
     /** Returns how many patches are confirmed. */
