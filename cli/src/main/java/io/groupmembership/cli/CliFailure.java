@@ -1,5 +1,7 @@
 package io.groupmembership.cli;
 
+import java.util.Optional;
+
 /** Why a command failed: one line for people, and an {@link ExitCode} for scripts. */
 public final class CliFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -17,6 +19,7 @@ public final class CliFailure extends RuntimeException {
 
     private final int exitCode;
     private final Kind kind;
+    private final transient Optional<String> idempotencyKey;
 
     /**
      * @param exitCode one of {@link ExitCode}
@@ -27,9 +30,19 @@ public final class CliFailure extends RuntimeException {
     }
 
     public CliFailure(int exitCode, Kind kind, String message) {
+        this(exitCode, kind, message, Optional.empty());
+    }
+
+    public CliFailure(int exitCode, Kind kind, String message, Optional<String> idempotencyKey) {
         super(message);
         this.exitCode = exitCode;
         this.kind = kind;
+        this.idempotencyKey = idempotencyKey;
+    }
+
+    /** The key of a write whose outcome is unknown; empty for other failures. */
+    public Optional<String> idempotencyKey() {
+        return idempotencyKey;
     }
 
     public Kind kind() {

@@ -176,7 +176,7 @@ public final class GmCommand implements Callable<Integer> {
         gm.setErr(new PrintWriter(invocation.err(), false, StandardCharsets.UTF_8));
         CommandHelp.addTo(gm, invocation.command());
         CommandLineRules.apply(gm, invocation);
-        gm.setExecutionExceptionHandler((e, _, _) -> reportFailure(invocation, e));
+        gm.setExecutionExceptionHandler((e, command, _) -> reportFailure(invocation, command, e));
         gm.setParameterExceptionHandler((e, arguments) -> reportUsageError(invocation, e, List.of(arguments)));
         return gm;
     }
@@ -188,9 +188,13 @@ public final class GmCommand implements Callable<Integer> {
         return command;
     }
 
-    private static int reportFailure(Invocation invocation, Exception e) {
+    private static int reportFailure(Invocation invocation, CommandLine command, Exception e) {
         if (e instanceof CliFailure failure) {
-            invocation.printErr("error: " + failure.line());
+            String advice = failure.idempotencyKey()
+                    .filter(_ -> command.getCommandSpec().findOption("--idempotency-key") != null)
+                    .map(key -> ": to repeat it safely, add --idempotency-key " + key)
+                    .orElse("");
+            invocation.printErr("error: " + failure.line() + advice);
             return failure.exitCode();
         }
         invocation.printErr("error: " + describe(e));

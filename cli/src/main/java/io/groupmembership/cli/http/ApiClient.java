@@ -68,7 +68,7 @@ public final class ApiClient {
             return answer;
         } catch (NotServedException e) {
             wasted = sharesTimeout ? wasted.plusNanos(System.nanoTime() - begunNanos) : wasted;
-            throw toFailure(request, e.failures());
+            throw e.mayHaveWritten() ? ApiErrors.unknownOutcome(toFailure(e), request) : toFailure(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliFailure(ExitCode.ERROR, "interrupted");
@@ -80,11 +80,11 @@ public final class ApiClient {
         return Json.read(ApiErrors.requireSuccess(send(Request.get(path))).body(), type);
     }
 
-    private CliFailure toFailure(Request request, List<Failure> failures) {
+    private CliFailure toFailure(NotServedException notServed) {
         Optional<Answer> refusal = Optional.empty();
         Optional<URI> unanswered = Optional.empty();
         Optional<ConnectionProblem> problem = Optional.empty();
-        for (Failure failure : failures) {
+        for (Failure failure : notServed.failures()) {
             if (failure instanceof Failure.Refused refused) {
                 refusal = Optional.of(refused.answer());
             } else if (failure.cause() instanceof IOException cause) {
@@ -92,16 +92,13 @@ public final class ApiClient {
                 problem = problem.or(() -> connector.problem(failure.server(), cause));
             }
         }
-        String unknown = unanswered.isPresent() ? ApiErrors.unknownOutcome(request) : "";
-        if (refusal.isPresent() && unknown.isEmpty()) {
+        if (refusal.isPresent() && !(notServed.mayHaveWritten() && unanswered.isPresent())) {
             return ApiErrors.toFailure(refusal.get());
         }
         if (problem.isPresent()) {
-            return ApiErrors.connectionFailed(problem.get(), unknown);
+            return ApiErrors.connectionFailed(problem.get());
         }
-        return unanswered
-                .map(server -> ApiErrors.unanswered(server, unknown))
-                .orElseGet(() -> ApiErrors.noServer(servers));
+        return unanswered.map(ApiErrors::unanswered).orElseGet(() -> ApiErrors.noServer(servers));
     }
 
     /** Sends a request once. Returns empty if there was no response; the outcome is then unknown. */

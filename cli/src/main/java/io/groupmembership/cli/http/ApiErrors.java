@@ -64,21 +64,19 @@ public final class ApiErrors {
     }
 
     /** Creates the failure for a request that was sent, but got no response. */
-    static CliFailure unanswered(URI server, String unknownOutcome) {
-        return new CliFailure(
-                ExitCode.UNAVAILABLE, server + " received the request but did not answer in time." + unknownOutcome);
+    static CliFailure unanswered(URI server) {
+        return new CliFailure(ExitCode.UNAVAILABLE, server + " received the request but did not answer in time.");
     }
 
-    /** A warning if a write got no response; empty for reads. */
-    static String unknownOutcome(Request request) {
-        return request.idempotencyKey()
-                .map(key -> " It may have been applied: to repeat it safely, add --idempotency-key " + key)
-                .orElse("");
+    /** Adds to the failure of a write that one of its attempts may take effect. */
+    static CliFailure unknownOutcome(CliFailure last, Request write) {
+        String line = last.line() + (last.line().endsWith(".") ? "" : ".") + " It may have been applied";
+        return new CliFailure(ExitCode.UNAVAILABLE, CliFailure.Kind.OTHER, line, write.idempotencyKey());
     }
 
     /** Creates the failure for a server that runs, but with which no connection can be established. */
-    static CliFailure connectionFailed(ConnectionProblem problem, String unknownOutcome) {
-        return new CliFailure(ExitCode.ERROR, problem.kind(), (problem.message() + unknownOutcome).replace('\n', ' '));
+    static CliFailure connectionFailed(ConnectionProblem problem) {
+        return new CliFailure(ExitCode.ERROR, problem.kind(), problem.message().replace('\n', ' '));
     }
 
     /** @param outcome is appended to the message */

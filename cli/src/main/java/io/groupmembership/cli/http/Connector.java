@@ -143,7 +143,7 @@ public final class Connector implements Transport {
         } catch (IOException e) {
             throw new NotSentException(e);
         }
-        byte[] body = request.body();
+        byte[] body = body(request);
         try {
             if (body != null) {
                 connection.getOutputStream().write(body);
@@ -161,11 +161,19 @@ public final class Connector implements Transport {
         connection.setRequestMethod(request.method());
         connection.setRequestProperty("Accept", "*/*");
         request.allHeaders().forEach(connection::setRequestProperty);
-        byte[] body = request.body();
+        byte[] body = body(request);
         if (body != null) {
             connection.setDoOutput(true);
             connection.setFixedLengthStreamingMode(body.length);
         }
+    }
+
+    /**
+     * Gives every write a body. If a connection breaks, HttpURLConnection silently repeats a request that has none,
+     * which would hide that the first attempt may have taken effect.
+     */
+    private static byte @Nullable [] body(Request request) {
+        return request.body() == null && request.idempotencyKey().isPresent() ? new byte[0] : request.body();
     }
 
     /** Opens a connection, but sends nothing. */

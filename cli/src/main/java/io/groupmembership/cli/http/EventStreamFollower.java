@@ -131,7 +131,7 @@ public final class EventStreamFollower {
             } else if (outcome.cause() instanceof IOException e) {
                 failure = connector
                         .problem(outcome.server(), e)
-                        .map(problem -> ApiErrors.connectionFailed(problem, ""))
+                        .map(ApiErrors::connectionFailed)
                         .or(() -> failure);
             }
             // at the start, wait only for servers that have asked for it

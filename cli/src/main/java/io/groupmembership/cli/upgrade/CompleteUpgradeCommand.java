@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,7 +38,6 @@ import picocli.CommandLine.Option;
             "With --kubernetes, kubectl must be allowed to read the operator's Secret, and to forward a port."
         })
 public final class CompleteUpgradeCommand implements Callable<Integer> {
-    private static final Request COMPLETE = new Request("POST", "/v1/raft/upgrade", Map.of(), new byte[0]);
 
     private final Invocation invocation;
 
@@ -102,7 +100,8 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
     }
 
     private CompletedUpgrade send(Connector connector, List<URI> nodes) {
-        Answer answer = new ApiClient(connector, nodes, timeout).send(COMPLETE);
+        Answer answer =
+                new ApiClient(connector, nodes, timeout).send(Request.write("POST", "/v1/raft/upgrade", new byte[0]));
         if (answer.status() == 404) {
             throw ApiErrors.olderNode(answer.server(), "this command", ". Or is this not its admin port?");
         }

@@ -81,11 +81,9 @@ final class ApiClientTest {
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             ApiClient client = client(Duration.ofMillis(300), "http://127.0.0.1:" + silent.getLocalPort());
             Request write = Request.write("DELETE", "/v1/x", null);
-            String key = write.idempotencyKey().orElseThrow();
 
             assertThatThrownBy(() -> client.send(write))
-                    .hasMessageContaining("received the request but did not answer in time. It may have been applied:"
-                            + " to repeat it safely, add --idempotency-key " + key);
+                    .hasMessageEndingWith("received the request but did not answer in time. It may have been applied");
             assertThatThrownBy(() -> client.send(Request.get("/v1/x")))
                     .hasMessageEndingWith("received the request but did not answer in time.");
         }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A round begins with the node that has answered last, so that a dead one delays only one call.
  *   <li>Each node gets an equal share of the time left, so that one that hangs leaves time for the others.
- *   <li>Any response other than 429, 502, 503 or 504 is final. But 401 and 403 are not if an earlier attempt of a write
- *       may have arrived, because they would claim that nothing has changed.
+ *   <li>Any response other than 429, 502, 503 or 504 is final. But if an earlier attempt of a write may have arrived,
+ *       only a result that the cluster stores under its idempotency key is. Other errors say nothing about that attempt.
  *   <li>After a round without a final response, {@link Retry} decides whether there is another.
  * </ol>
  *
@@ -32,6 +33,10 @@ public final class NodeCalls {
     private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
     private static final int MAX_CAUSE_DEPTH = 10;
+
+    /** The codes of refusals that are decided anew for each attempt. A proxy's refusal has no code. */
+    private static final Set<String> UNSTORED_REFUSALS = Set.of(
+            "", "not-found", "older-node", "member-unavailable", "still-answering", "cluster-full", "namespace-limit");
 
     /** When to ask all nodes again. */
     public enum Retry {
@@ -104,7 +109,7 @@ public final class NodeCalls {
                 Answer answer = null;
                 try {
                     answer = transport.send(node, request, share(endNanos - System.nanoTime(), round.size() - i));
-                    if (mayHaveWritten && (answer.status() == 401 || answer.status() == 403)) {
+                    if (mayHaveWritten && !isStoredResult(answer)) {
                         throw new IOException(answer.described());
                     }
                     T result = reader.read(answer);
@@ -133,6 +138,14 @@ public final class NodeCalls {
         return failure instanceof Failure.Refused refused
                 ? refused.answer().status() >= 500 && !refused.answer().code().equals("unavailable")
                 : failure instanceof Failure.Broken;
+    }
+
+    /** Whether every attempt with the same idempotency key has this result, whenever it arrives. */
+    private static boolean isStoredResult(Answer answer) {
+        return switch (answer.status()) {
+            case 404, 409, 412, 422, 507 -> !UNSTORED_REFUSALS.contains(answer.code());
+            default -> answer.status() < 300;
+        };
     }
 
     private boolean shouldRetry(List<Failure> failures) {

@@ -9,12 +9,14 @@ public final class NotServedException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final transient List<Failure> failures;
+    private final boolean mayHaveWritten;
 
     NotServedException(List<Failure> failures, boolean mayHaveWritten) {
         super(
                 message(failures, mayHaveWritten),
                 failures.isEmpty() ? null : failures.get(failures.size() - 1).cause());
         this.failures = failures;
+        this.mayHaveWritten = mayHaveWritten;
     }
 
     private static String message(List<Failure> failures, boolean mayHaveWritten) {
@@ -27,5 +29,10 @@ public final class NotServedException extends IOException {
     /** The last failure of each kind for each server, oldest first; empty if there was no server to ask. */
     public List<Failure> failures() {
         return failures;
+    }
+
+    /** Whether the request is a write that may take effect, now or later, whatever its last attempt was answered. */
+    public boolean mayHaveWritten() {
+        return mayHaveWritten;
     }
 }

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -93,6 +95,39 @@ class NodeCallsTest {
                             .send(READ)
                             .status())
                     .isEqualTo(403);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400, invalid",
+        "404, not-found",
+        "409, older-node",
+        "409, member-unavailable",
+        "409, still-answering",
+        "429, overloaded",
+        "500, internal",
+        "507, cluster-full",
+        "507, namespace-limit"
+    })
+    void aRefusalThatIsNotStoredLeavesTheOutcomeUnknown(int status, String code) throws Exception {
+        try (ScriptedServer unsure = ScriptedServer.of(problem(503, "outcome-unknown", "no majority"));
+                ScriptedServer refusing = ScriptedServer.of(problem(status, code, "not now"))) {
+            assertThatThrownBy(() -> calls(NodeCalls.Retry.NEVER, unsure.url(), refusing.url())
+                            .send(Request.write("PUT", "/v1/x", null)))
+                    .hasMessageContainingAll("the write may still take effect", "not now");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404, key-not-found", "409, not-leader", "412, condition-failed", "507, store-full"})
+    void aRefusalThatIsStoredSettlesAnUnknownOutcome(int status, String code) throws Exception {
+        try (ScriptedServer unsure = ScriptedServer.of(problem(503, "outcome-unknown", "no majority"));
+                ScriptedServer refusing = ScriptedServer.of(problem(status, code, "never"))) {
+            Answer answer = calls(NodeCalls.Retry.NEVER, unsure.url(), refusing.url())
+                    .send(Request.write("PUT", "/v1/x", null));
+
+            assertThat(answer.code()).isEqualTo(code);
         }
     }
 
