@@ -4,6 +4,8 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.raft.commit.GroupCommit.CommitStats;
+import io.groupmembership.node.raft.ratis.LogSyncTimer;
+import io.groupmembership.node.raft.ratis.SendWindow;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -23,6 +25,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  *   <li>After any batch, those that have waited for two seconds are refused. If they were sent, they might time out with
  *       an unknown outcome.
  * </ol>
+ *
+ * <p>On a slow disk, both limits of two seconds grow by {@link SendWindow#diskWaitNanos}.
  */
 public final class CommitQueues implements AutoCloseable {
     private static final int MAX_SMALL_VALUE_BYTES = 8 * 1024;
@@ -31,6 +35,7 @@ public final class CommitQueues implements AutoCloseable {
 
     private final GroupCommit.Sender sender;
     private final LongSupplier clock;
+    private final LongSupplier syncNanos;
     private final GroupCommit ordinary;
     private final GroupCommit largeValues;
     private volatile long refuseUntilNanos;
@@ -42,14 +47,25 @@ public final class CommitQueues implements AutoCloseable {
             GroupCommit.Sender sender,
             Function<Long, CompletableFuture<Void>> whenApplied,
             LongSupplier clock) {
+        this(limits, admission, sender, whenApplied, clock, LogSyncTimer.INSTANCE::syncNanos);
+    }
+
+    CommitQueues(
+            GroupCommit.Limits limits,
+            GroupCommit.Admission admission,
+            GroupCommit.Sender sender,
+            Function<Long, CompletableFuture<Void>> whenApplied,
+            LongSupplier clock,
+            LongSupplier syncNanos) {
         this.sender = sender;
         this.clock = clock;
+        this.syncNanos = syncNanos;
         this.refuseUntilNanos = clock.getAsLong();
         GroupCommit.Limits each = new GroupCommit.Limits(limits.requests(), limits.bytes() / 2, limits.timeoutNanos());
         SecureRandom origins = new SecureRandom();
-        this.ordinary = new GroupCommit(origins.nextLong(), each, admission, sender, whenApplied, clock);
-        this.largeValues =
-                new GroupCommit(origins.nextLong(), each, admission, this::sendLargeValues, whenApplied, clock);
+        this.ordinary = new GroupCommit(origins.nextLong(), each, admission, sender, whenApplied, clock, syncNanos);
+        this.largeValues = new GroupCommit(
+                origins.nextLong(), each, admission, this::sendLargeValues, whenApplied, clock, syncNanos);
     }
 
     public void start() {
@@ -80,12 +96,13 @@ public final class CommitQueues implements AutoCloseable {
         return sender.send(batch, wanted).whenComplete((_, _) -> {
             long now = clock.getAsLong();
             long tookNanos = now - sentNanos;
-            if (tookNanos > SLOW_NANOS) {
+            long slowNanos = SLOW_NANOS + SendWindow.diskWaitNanos(syncNanos.getAsLong());
+            if (tookNanos > slowNanos) {
                 long refusalNanos = Math.min(2 * tookNanos, MAX_REFUSAL_NANOS);
                 refuseUntilNanos = now + refusalNanos;
                 largeValues.refuseQueued(0, () -> tooSlow(refusalNanos));
             } else {
-                largeValues.refuseQueued(SLOW_NANOS, () -> tooSlow(SLOW_NANOS));
+                largeValues.refuseQueued(slowNanos, () -> tooSlow(SLOW_NANOS));
             }
         });
     }

@@ -62,7 +62,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
     private final ArrayDeque<PendingRead> readers = new ArrayDeque<>();
-    private final SendWindow window = new SendWindow(3);
+    private final SendWindow window;
     private long queuedBytes;
     private @Nullable InFlightBatch inFlight;
     private BatchLinger linger = BatchLinger.NONE;
@@ -108,6 +108,7 @@ public final class GroupCommit implements AutoCloseable {
     /**
      * @param origin a random number, new at each start
      * @param whenApplied completes when this node has applied the entry with an index
+     * @param syncNanos how long a sync of the log takes at present
      */
     public GroupCommit(
             long origin,
@@ -115,13 +116,15 @@ public final class GroupCommit implements AutoCloseable {
             Admission admission,
             Sender sender,
             Function<Long, CompletableFuture<Void>> whenApplied,
-            LongSupplier clock) {
+            LongSupplier clock,
+            LongSupplier syncNanos) {
         this.origin = origin;
         this.limits = limits;
         this.admission = admission;
         this.sender = sender;
         this.whenApplied = whenApplied;
         this.clock = clock;
+        this.window = new SendWindow(3, syncNanos);
         this.lastSweepNanos = clock.getAsLong();
     }
 

@@ -35,7 +35,7 @@ public final class LargeEntryQueue {
 
     private final LongSupplier clock;
     private final LongFunction<Executor> afterNanos;
-    private final SendWindow window = new SendWindow(8);
+    private final SendWindow window;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private long appendedBytes;
 
@@ -49,11 +49,13 @@ public final class LargeEntryQueue {
     public LargeEntryQueue() {
         this(
                 System::nanoTime,
+                LogSyncTimer.INSTANCE::syncNanos,
                 nanos -> CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread));
     }
 
-    LargeEntryQueue(LongSupplier clock, LongFunction<Executor> afterNanos) {
+    LargeEntryQueue(LongSupplier clock, LongSupplier syncNanos, LongFunction<Executor> afterNanos) {
         this.clock = clock;
+        this.window = new SendWindow(8, syncNanos);
         this.afterNanos = afterNanos;
     }
 
@@ -121,7 +123,7 @@ public final class LargeEntryQueue {
         long now = clock.getAsLong();
         long tookNanos = now - startNanos;
         window.onBatchEnded(totalBytes, tookNanos, now);
-        return window.transferNanos(tookNanos) > SendWindow.TARGET_NANOS ? Math.min(tookNanos / 3, MAX_PAUSE_NANOS) : 0;
+        return window.isSlow(tookNanos) ? Math.min(tookNanos / 3, MAX_PAUSE_NANOS) : 0;
     }
 
     private synchronized void onSmallBatchEnded(RaftClientReply reply, long startNanos) {

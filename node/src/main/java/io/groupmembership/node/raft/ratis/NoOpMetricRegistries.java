@@ -11,11 +11,12 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
  * Discards Ratis's own metrics. A node does not publish them, and Ratis has no setting to turn them off: it would
- * update a dozen histograms for each log entry.
+ * update a dozen histograms for each log entry. Only the time of a sync is kept, in the {@link LogSyncTimer}.
  *
  * <p>Public, because Ratis loads it as a service.
  */
@@ -24,7 +25,7 @@ public final class NoOpMetricRegistries extends MetricRegistries {
             implements RatisMetricRegistry, Timekeeper, Timekeeper.Context, LongCounter {
         @Override
         public Timekeeper timer(String name) {
-            return this;
+            return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME) ? LogSyncTimer.INSTANCE : this;
         }
 
         @Override

@@ -28,6 +28,7 @@ class CommitQueuesTest {
     private static final Command.KvPut LARGE = put(8 * 1024 + 1);
 
     private final AtomicLong nowNanos = new AtomicLong();
+    private final AtomicLong syncNanos = new AtomicLong();
     private final ManualLeader leader = new ManualLeader();
     private final CommitQueues queues = new CommitQueues(
             new GroupCommit.Limits(100, 8 << 20, Duration.ofHours(1).toNanos()),
@@ -35,7 +36,8 @@ class CommitQueuesTest {
                     batch.stream().map(_ -> Optional.<RuntimeException>empty()).toList(),
             leader,
             _ -> CompletableFuture.completedFuture(null),
-            nowNanos::get);
+            nowNanos::get,
+            syncNanos::get);
 
     @BeforeEach
     void start() {
@@ -86,9 +88,10 @@ class CommitQueuesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 6", "8, 10"})
-    void afterASlowBatchLargeValuesAreRefusedForAWhile(long tookSeconds, long refusedSeconds) {
+    @CsvSource({"0, 3, 6", "0, 8, 10", "300, 3, 6"})
+    void afterASlowBatchLargeValuesAreRefusedForAWhile(long syncMillis, long tookSeconds, long refusedSeconds) {
         // given
+        syncNanos.set(Duration.ofMillis(syncMillis).toNanos());
         var _ = submit(LARGE);
         leader.awaitBatch(0);
         advance(tookSeconds * 1_000);
@@ -106,6 +109,24 @@ class CommitQueuesTest {
         advance(1_000);
         var _ = submit(LARGE);
         assertThat(leader.awaitBatch(2).requests()).hasSize(1);
+    }
+
+    @Test
+    void waitingForASlowDiskIsNoReasonToRefuse() {
+        // given
+        syncNanos.set(Duration.ofMillis(300).toNanos());
+        var _ = submit(LARGE);
+        leader.awaitBatch(0);
+        CompletableFuture<Result> queued = submit(LARGE);
+
+        // when
+        advance(2_400);
+        leader.answer(0);
+
+        // then
+        assertThat(queued).isNotDone();
+        advance(100); // past the linger
+        assertThat(leader.awaitBatch(1).requests()).hasSize(1);
     }
 
     @Test

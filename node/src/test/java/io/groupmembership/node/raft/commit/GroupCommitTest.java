@@ -47,7 +47,8 @@ class GroupCommitTest {
                 this::refusals,
                 leader,
                 index -> applied,
-                this::nanos);
+                this::nanos,
+                () -> 0);
         made.start();
         return made;
     }
@@ -258,7 +259,8 @@ class GroupCommitTest {
                 this::refusals,
                 leader,
                 index -> caughtUp,
-                this::nanos);
+                this::nanos,
+                () -> 0);
         commit.start();
         CompletableFuture<Void> reader = commit.barrier();
         leader.awaitBatch(0);

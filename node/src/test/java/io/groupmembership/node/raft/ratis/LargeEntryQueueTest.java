@@ -27,8 +27,9 @@ class LargeEntryQueueTest {
     private final List<Timer> timers = new ArrayList<>();
     private final Map<String, CompletableFuture<RaftClientReply>> appended = new LinkedHashMap<>();
     private long nowNanos;
-    private final LargeEntryQueue queue =
-            new LargeEntryQueue(() -> nowNanos, nanos -> task -> timers.add(new Timer(nowNanos + nanos, task)));
+    private long syncNanos;
+    private final LargeEntryQueue queue = new LargeEntryQueue(
+            () -> nowNanos, () -> syncNanos, nanos -> task -> timers.add(new Timer(nowNanos + nanos, task)));
 
     private static RaftClientRequest request(RaftClientRequest.Type type, int bytes) {
         return RaftClientRequest.newBuilder()
@@ -101,6 +102,31 @@ class LargeEntryQueueTest {
         advance(1_500);
         commit("a");
         advance(499);
+        assertThat(appended.keySet()).containsExactly("a");
+
+        advance(1);
+        assertThat(appended.keySet()).containsExactly("a", "b");
+    }
+
+    @Test
+    void afterACommitThatWaitedForTheDiskSeveralAreAppendedAtOnce() {
+        syncNanos = Duration.ofMillis(300).toNanos();
+        writeLarge("a", "b", "c", "d", "e");
+
+        advance(600);
+        commit("a");
+
+        assertThat(appended.keySet()).containsExactly("a", "b", "c", "d");
+    }
+
+    @Test
+    void aSlowLinkCausesAPauseOnASlowDiskToo() {
+        syncNanos = Duration.ofMillis(300).toNanos();
+        writeLarge("a", "b", "c");
+
+        advance(1_800);
+        commit("a");
+        advance(599);
         assertThat(appended.keySet()).containsExactly("a");
 
         advance(1);

@@ -11,21 +11,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Twelve clients that write the largest value again and again. Each keeps its node, and ignores Retry-After. */
+/** Clients that write a large value again and again. Each keeps its node, and ignores Retry-After. */
 final class LargeWriters implements AutoCloseable {
     static final String WRITTEN = "written";
     static final String REFUSED = "429 with Retry-After";
 
     private static final int CLIENTS = 12;
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    private static final byte[] VALUE = new byte[Limits.VALUE_BYTES];
 
+    private final byte[] value;
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, Integer> outcomes = new ConcurrentHashMap<>();
     private final Map<NodeApi, Integer> written = new ConcurrentHashMap<>();
 
+    /** Starts twelve clients with the largest value. */
     LargeWriters(List<NodeApi> nodes) {
-        for (int i = 0; i < CLIENTS && !nodes.isEmpty(); i++) {
+        this(nodes, CLIENTS, Limits.VALUE_BYTES);
+    }
+
+    LargeWriters(List<NodeApi> nodes, int count, int valueBytes) {
+        value = new byte[valueBytes];
+        for (int i = 0; i < count && !nodes.isEmpty(); i++) {
             NodeApi node = nodes.get(i % nodes.size());
             clients.execute(() -> writeUntilInterrupted(node));
         }
@@ -47,9 +53,9 @@ final class LargeWriters implements AutoCloseable {
         }
     }
 
-    private static String write(NodeApi node) throws InterruptedException {
+    private String write(NodeApi node) throws InterruptedException {
         try {
-            NodeApi.Answer answer = node.putBytes("/v1/namespaces/default/kv/large", VALUE);
+            NodeApi.Answer answer = node.putBytes("/v1/namespaces/default/kv/large", value);
             if (answer.status() < 300) {
                 return WRITTEN;
             }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Healthy nodes have little bandwidth, or open connections slowly. They have host names, TLS and the default timers. */
+/** Healthy nodes have little bandwidth or slow disks, or open connections slowly. They have host names, TLS and the default timers. */
 @ExtendWith(StartedResources.class)
 @Isolated
 @Tag("long")
@@ -76,8 +76,8 @@ class SlowLinksIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 20", "3, 5", "5, 10"})
-    void largeValuesCostNoLeaseAndStillGetWritten(int size, int megabits) throws Exception {
+    @CsvSource({"3, 20, 0", "3, 5, 0", "5, 10, 0", "3, 10, 300"})
+    void largeValuesCostNoLeaseAndStillGetWritten(int size, int megabits, int syncMillis) throws Exception {
         // given
         List<ChaosNode> nodes = rig.growTo(size);
         Workers workers = new Workers(rig, directory);
@@ -85,12 +85,14 @@ class SlowLinksIT {
         agents.addAll(workers.at(Workers.EXPOSED_PLACE));
         agents.addAll(workers.at(Workers.SAFE_PLACE));
         limitBandwidth(megabits);
+        slowDisks(Duration.ofMillis(syncMillis));
 
         // when
         try (LargeWriters writers = new LargeWriters(rig.apis())) {
             long beginNanos = System.nanoTime();
             joinUntil(nodes, () -> since(beginNanos).compareTo(LOAD_TIME) > 0);
-            System.out.println(size + " nodes with " + megabits + " Mbit/s, large values: " + writers.outcomes());
+            System.out.println(size + " nodes with " + megabits + " Mbit/s and syncs of " + syncMillis
+                    + " ms, large values: " + writers.outcomes());
 
             // then
             agents.forEach(agent ->
@@ -103,6 +105,22 @@ class SlowLinksIT {
             assertThat(agents.getFirst().outputAfterExit()).containsPattern("(?m)^left ");
             workers.leaders.awaitView(
                     "the handover", view -> view.path("leader").asText().equals("next"));
+        }
+    }
+
+    @Test
+    void largeValuesShareLogEntriesOnSlowDisks() throws Exception {
+        // given
+        List<ChaosNode> nodes = rig.awaitLeaderFirst();
+        slowDisks(Duration.ofMillis(300));
+
+        // when
+        try (LargeWriters _ = new LargeWriters(rig.apis(), 24, 128 * 1024)) {
+            // then
+            for (ChaosNode node : nodes) {
+                await(node.nodeId + " has sent more than two values in each batch, on average")
+                        .until(() -> hasSentLargeBatches(node));
+            }
         }
     }
 
@@ -133,6 +151,12 @@ class SlowLinksIT {
         // then
         System.out.println("caught up after " + GapRecorder.seconds(since(beginNanos)));
         softly.assertAll();
+    }
+
+    private void slowDisks(Duration longer) throws IOException {
+        for (ChaosNode node : rig.running()) {
+            rig.slowDisk(node, longer);
+        }
     }
 
     private void limitBandwidth(int megabits) throws IOException, InterruptedException {
@@ -167,6 +191,19 @@ class SlowLinksIT {
         System.out.println(times.size() + " joins, the slowest in " + GapRecorder.seconds(Collections.max(times)) + "; "
                 + elections + " elections");
         softly.assertThat(elections).as("elections").isZero();
+    }
+
+    private static boolean hasSentLargeBatches(ChaosNode node) throws IOException, InterruptedException {
+        String metrics = node.api().get("/q/metrics").text();
+        double batches = metric(metrics, "gm_commit_batches_total");
+        return batches >= 10 && metric(metrics, "gm_commit_requests_total") > 2 * batches;
+    }
+
+    private static double metric(String metrics, String name) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .sum();
     }
 
     private static boolean holdsLease(ChaosNode node) throws IOException, InterruptedException {
