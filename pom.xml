@@ -163,6 +163,7 @@
       <!-- newer than Ratis's own: it bundles the Netty of the Raft ports -->
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis-thirdparty.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
+      <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-api</artifactId><version>${stork.version}</version></dependency>
       <dependency><groupId>io.smallrye.stork</groupId><artifactId>stork-core</artifactId><version>${stork.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><version>${spring-cloud.version}</version></dependency>
