@@ -70,7 +70,10 @@ public final class ApiErrors {
 
     /** Adds to the failure of a write that one of its attempts may take effect. */
     static CliFailure unknownOutcome(CliFailure last, Request write) {
-        String line = last.line() + (last.line().endsWith(".") ? "" : ".") + " It may have been applied";
+        // a node's own advice names the header, not the option
+        String reason =
+                last.line().replace("; it may still take effect: send it again with the same Idempotency-Key", "");
+        String line = reason + (reason.endsWith(".") ? "" : ".") + " It may have been applied";
         return new CliFailure(ExitCode.UNAVAILABLE, CliFailure.Kind.OTHER, line, write.idempotencyKey());
     }
 

@@ -42,6 +42,9 @@ final class ChangeExecutor {
     private String waitsFor = "";
     private boolean begun;
 
+    /** Whether an attempt at the current step may still take effect. */
+    private boolean isOutcomeUnknown;
+
     /** One completed step, with the time it took, including waiting. */
     record Step(String step, double seconds) {}
 
@@ -151,7 +154,7 @@ final class ChangeExecutor {
                 begun |= what.startsWith(nodeId);
                 return false;
             }
-            case ChangeStep.Refuse refuse -> throw new CliFailure(refuse.exitCode(), refuse.reason());
+            case ChangeStep.Refuse refuse -> throw finalRefusal(new CliFailure(refuse.exitCode(), refuse.reason()));
             case ChangeStep.Done _ -> {}
         }
         return true;
@@ -197,6 +200,7 @@ final class ChangeExecutor {
             throws IOException {
         if (answer.isPresent() && answer.get().status() < 300) {
             recordStep(what);
+            isOutcomeUnknown = false;
             return true;
         }
         Optional<String> refusal =
@@ -206,8 +210,9 @@ final class ChangeExecutor {
                 refusal.filter(line -> line.startsWith(IN_PROGRESS)).isPresent();
         boolean temporary = answer.isEmpty() || answer.get().status() >= 500 || inProgress;
         if (!temporary && !hasClusterChanged(seen)) {
-            throw ApiErrors.toFailure(answer.get());
+            throw finalRefusal(ApiErrors.toFailure(answer.get()));
         }
+        isOutcomeUnknown |= temporary;
         begun |= inProgress;
         String step = "this step to succeed: " + what;
         // the timeout cuts the last attempt short, so an earlier answer says more
@@ -215,6 +220,14 @@ final class ChangeExecutor {
             waitsFor = step + " (" + refusal.orElse(unanswered) + ")";
         }
         return false;
+    }
+
+    private CliFailure finalRefusal(CliFailure refusal) {
+        return isOutcomeUnknown
+                ? new CliFailure(
+                        ExitCode.UNAVAILABLE,
+                        refusal.line() + "; but an earlier attempt may have been applied: check with gm nodes")
+                : refusal;
     }
 
     /** Whether the cluster has changed since it was observed, so that a refusal is not final. */

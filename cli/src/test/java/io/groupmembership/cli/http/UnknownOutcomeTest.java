@@ -6,7 +6,15 @@ import com.sun.net.httpserver.HttpExchange;
 import io.groupmembership.cli.CannedServer;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.GmRun;
+import io.groupmembership.cli.show.Json;
+import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.testing.FreePorts;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UnknownOutcomeTest {
     private static final CannedServer.Script UNKNOWN = problem(503, "outcome-unknown");
     private static final CannedServer.Script BUSY = problem(429, "overloaded");
+    private static final String VOLUME = "." + UUID.randomUUID();
 
     private static CannedServer.Script problem(int status, String code) {
         return exchange -> CannedServer.send(
@@ -28,6 +37,17 @@ final class UnknownOutcomeTest {
     private static CannedServer answering(CannedServer.Script first, CannedServer.Script later) {
         AtomicBoolean asked = new AtomicBoolean();
         return new CannedServer(exchange -> (asked.getAndSet(true) ? later : first).answer(exchange));
+    }
+
+    /** Returns a node's state in a healthy cluster of two, as JSON. */
+    private static String state(String nodeId, String role) {
+        String closed = "127.0.0.1:" + (FreePorts.row(51) + 50);
+        String peers = Stream.of("node-1" + VOLUME, "node-2" + VOLUME)
+                .map(id ->
+                        new String(Json.write(new RaftState.Peer(id, closed, closed, closed)), StandardCharsets.UTF_8))
+                .collect(Collectors.joining(","));
+        return """
+                {"clusterId":"c","nodeId":"%s","peerId":"%s","role":"%s","leader":"%s","peers":[%s],"oldPeers":[]}""".formatted(nodeId, nodeId + VOLUME, role, "node-1" + VOLUME, peers);
     }
 
     private static GmRun run(CannedServer server, String command) {
@@ -61,6 +81,25 @@ final class UnknownOutcomeTest {
     void aDeleteWhoseConnectionBreaksIsNotSentAgainUnnoticed() {
         try (CannedServer server = answering(HttpExchange::close, BUSY)) {
             assertThat(run(server, "kv delete a").err()).contains("It may have been applied");
+        }
+    }
+
+    @Test
+    void aChangeOfTheNodesThatIsRefusedAfterAnUnknownOutcomeSaysSo() {
+        AtomicInteger attempts = new AtomicInteger();
+        try (CannedServer follower = CannedServer.json(200, state("node-2", "follower"));
+                CannedServer server = new CannedServer(exchange -> {
+                    if (exchange.getRequestMethod().equals("GET")) {
+                        CannedServer.send(exchange, 200, "application/json", state("node-1", "leader"));
+                    } else {
+                        (attempts.getAndIncrement() == 0 ? UNKNOWN : problem(409, "refused")).answer(exchange);
+                    }
+                })) {
+            GmRun run =
+                    run(server, "nodes transfer node-2 --admin " + server.address() + " --admin " + follower.address());
+
+            assertThat(run.err()).contains("refused; but an earlier attempt may have been applied");
+            assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         }
     }
 
