@@ -102,7 +102,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
         long savedCommitIndex();
 
-        void onDivergence(String difference);
+        void onDivergence(RaftPeerId leader, String difference);
 
         InboundReachability reachability();
 
@@ -190,8 +190,8 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     }
 
     @Override
-    public void onDivergence(String difference) {
-        callbacks.onDivergence(difference);
+    public void onDivergence(RaftPeerId leader, String difference) {
+        callbacks.onDivergence(leader, difference);
     }
 
     static FormatSupport formatSupportOf(RaftServer.Division division) {

@@ -461,14 +461,16 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public void onDivergence(String difference) {
+        public void onDivergence(RaftPeerId leader, String difference) {
             // so that the next start finds the difference too, instead of replacing the entries
             division().ifPresent(volumeSupervisor::saveWatermark);
             processExit.exit(
                     ProcessExit.EXIT_STORAGE,
                     "the log of this node differs from its leader's: " + difference + ". Copy "
-                            + identity.dataDirectory() + " first, because it may hold writes that the others lack. "
-                            + RaftVolume.advice(identity.nodeId()));
+                            + identity.dataDirectory() + " first, because it may hold writes that the others lack. If a"
+                            + " majority exits like this, stop their leader " + RaftPeers.nodeId(leader)
+                            + ", and start them again. Otherwise run gm nodes replace " + identity.nodeId()
+                            + " (on Kubernetes: delete its PVC and its pod)");
         }
 
         @Override

@@ -130,7 +130,7 @@ class DivergenceTest {
                 .asString()
                 .startsWith("4: the log of this node differs from its leader's: entry " + index(3)
                         + " is committed here with term 10, but the leader has it with term 11. Copy " + directory)
-                .contains("gm nodes replace node");
+                .contains("stop their leader leader", "gm nodes replace node");
         assertThat(division.getRaftLog().getTermIndex(index(3))).isEqualTo(entry(TERM, 3));
         assertThat(division.getRaftLog().getLastEntryTermIndex()).isEqualTo(entry(TERM, 5));
         exits.clear();

@@ -7,23 +7,23 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 
 /** Holds back a log's flushes, until it is closed. */
-final class HeldFlushes implements AutoCloseable {
+public final class HeldFlushes implements AutoCloseable {
     private final CompletableFuture<Boolean> released =
             new CompletableFuture<Boolean>().completeOnTimeout(true, 2, TimeUnit.MINUTES);
     private volatile boolean isHolding;
 
-    HeldFlushes(RaftServer.Division division) throws ReflectiveOperationException {
+    public HeldFlushes(RaftServer.Division division) throws ReflectiveOperationException {
         LogWriterProbe.beforeFlush(division, _ -> {
             isHolding = true;
             released.join();
         });
     }
 
-    void awaitOne() {
+    public void awaitOne() {
         await("a flush").atMost(TestCluster.TIMEOUT).until(() -> isHolding);
     }
 
-    void release() {
+    public void release() {
         released.complete(true);
     }
 

@@ -4,6 +4,8 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -18,23 +20,25 @@ final class DivergenceCheck {
     private DivergenceCheck() {}
 
     static void check(RaftServer.Division division, AppendEntriesRequestProto request) {
+        RaftRpcRequestProto from = request.getServerRequest();
         if (request.hasPreviousLog()) {
             check(
                     division,
+                    from,
                     request.getPreviousLog().getTerm(),
                     request.getPreviousLog().getIndex());
         }
         for (LogEntryProto entry : request.getEntriesList()) {
-            check(division, entry.getTerm(), entry.getIndex());
+            check(division, from, entry.getTerm(), entry.getIndex());
         }
     }
 
     static void check(RaftServer.Division division, InstallSnapshotRequestProto chunk) {
         TermIndex last = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
-        check(division, last.getTerm(), last.getIndex());
+        check(division, chunk.getServerRequest(), last.getTerm(), last.getIndex());
     }
 
-    private static void check(RaftServer.Division division, long term, long index) {
+    private static void check(RaftServer.Division division, RaftRpcRequestProto from, long term, long index) {
         TransportHooks node = TransportHooks.of(division);
         // Ratis forgets its commit index in a restart, and would then replace the entries that differ
         long committed = Math.max(division.getRaftLog().getLastCommittedIndex(), node.savedCommitIndex());
@@ -44,8 +48,10 @@ final class DivergenceCheck {
         }
         Optional.ofNullable(division.getRaftLog().getTermIndex(index))
                 .filter(own -> own.getTerm() != term && !isReplacedBySnapshot(division, index))
-                .ifPresent(own -> node.onDivergence("entry " + index + " is committed here with term " + own.getTerm()
-                        + ", but the leader has it with term " + term));
+                .ifPresent(own -> node.onDivergence(
+                        RaftPeerId.valueOf(from.getRequestorId()),
+                        "entry " + index + " is committed here with term " + own.getTerm()
+                                + ", but the leader has it with term " + term));
     }
 
     /** Whether the entry belongs to a log that does not lead up to the snapshot. This node has never applied it. */

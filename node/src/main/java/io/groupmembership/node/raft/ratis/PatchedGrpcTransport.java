@@ -43,11 +43,8 @@ public final class PatchedGrpcTransport implements RpcType {
                             server.intercept(replies)
                                     .intercept(new JoiningNodePatch(replies::server))
                                     .intercept(new UnknownCandidatePatch(replies::server))
-                                    .intercept(new StaleSnapshotPatch(replies::server))
                                     .intercept(new FirstEntryCommitPatch())
-                                    .intercept(new PartialSnapshotCleaner(replies::server))
-                                    // later ones run first, so those above check a chunk after its wait
-                                    .intercept(new EarlySnapshotPatch(replies::server)),
+                                    .intercept(new PartialSnapshotCleaner(replies::server)),
                             replies::server)
                     : server;
             return patched.intercept(new RecipientPatch(replies::server));

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PatchedServer implements InvocationHandler {
     private final RaftServer server;
     private final EarlyConfirmationPatch confirmations = new EarlyConfirmationPatch();
+    private final AtomicInteger appendsInFlight = new AtomicInteger();
 
     PatchedServer(RaftServer server) {
         this.server = server;
@@ -62,7 +64,9 @@ final class PatchedServer implements InvocationHandler {
                         return server.appendEntriesAsync(request);
                     }
                     DivergenceCheck.check(division, request);
-                    return confirmations.append(division, request);
+                    CompletableFuture<AppendEntriesReplyProto> reply = confirmations.append(division, request);
+                    appendsInFlight.incrementAndGet();
+                    return reply.whenComplete((_, _) -> appendsInFlight.decrementAndGet());
                 })
                 .thenApply(reply -> LateAppendPatch.refuseIfDeposed(division, request, reply));
     }
@@ -73,12 +77,19 @@ final class PatchedServer implements InvocationHandler {
             return server.installSnapshot(chunk);
         }
         RaftServer.Division division = found.get();
+        // this wait may be long, so it leaves the lock to others
+        EarlySnapshotPatch.awaitApplied(division, () -> false);
         return handle(division, chunk.getLeaderTerm(), isAccepted -> {
-            if (!isAccepted) {
-                return server.installSnapshot(chunk);
+            if (isAccepted) {
+                DivergenceCheck.check(division, chunk);
+                EarlySnapshotPatch.awaitApplied(division, () -> appendsInFlight.get() > 0);
             }
-            DivergenceCheck.check(division, chunk);
-            return server.installSnapshot(SnapshotInstallationPatch.prepare(division, chunk));
+            InstallSnapshotRequestProto safe =
+                    StaleSnapshotPatch.withoutStaleConfiguration(division, chunk, isAccepted);
+            if (isAccepted) {
+                SnapshotInstallationPatch.prepare(division, safe);
+            }
+            return server.installSnapshot(safe);
         });
     }
 

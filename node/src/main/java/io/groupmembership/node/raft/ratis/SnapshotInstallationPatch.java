@@ -32,21 +32,20 @@ final class SnapshotInstallationPatch {
     private SnapshotInstallationPatch() {}
 
     /**
-     * Returns the chunk to pass to Ratis. The caller must hold the division's lock, so that no entry can arrive before
+     * The caller must hold the division's lock, so that no entry can arrive before
      * the installation. An exception refuses the snapshot, and the leader tries again.
      */
-    static InstallSnapshotRequestProto prepare(RaftServer.Division division, InstallSnapshotRequestProto chunk)
-            throws IOException {
+    static void prepare(RaftServer.Division division, InstallSnapshotRequestProto chunk) throws IOException {
         if (!chunk.getSnapshotChunk().getDone()) {
-            return chunk;
+            return;
         }
         TermIndex last = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
         RaftLog log = division.getRaftLog();
         awaitQueuedWrites(log);
         if (log.contains(last) || log.getLastCommittedIndex() >= last.getIndex()) {
             var _ = log.updateCommitIndex(last.getIndex(), last.getTerm(), false);
-            // Ratis answers that it has the snapshot, but would still forget the later configurations in its log
-            return chunk.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+            // Ratis now answers that it has the snapshot
+            return;
         }
         if (log.getNextIndex() > last.getIndex()) {
             // the earlier entries may be committed, so they must stay until the snapshot is in place
@@ -56,7 +55,6 @@ final class SnapshotInstallationPatch {
         if (chunk.hasLastRaftConfigurationLogEntryProto()) {
             saveConfiguration(division, chunk);
         }
-        return chunk;
     }
 
     private static void awaitQueuedWrites(RaftLog log) throws IOException {

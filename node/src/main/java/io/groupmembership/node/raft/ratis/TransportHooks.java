@@ -1,6 +1,7 @@
 package io.groupmembership.node.raft.ratis;
 
 import io.groupmembership.membership.peers.LogPosition;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /** What the transport needs from the node. Ratis creates the transport, so it finds this through the state machine. */
@@ -34,7 +35,7 @@ public interface TransportHooks {
     long savedCommitIndex();
 
     /** Called if this node's committed log differs from its leader's. It ends the process. */
-    void onDivergence(String difference);
+    void onDivergence(RaftPeerId leader, String difference);
 
     /** Called before a vote, or a request for one, is sent. */
     void beforeVote();

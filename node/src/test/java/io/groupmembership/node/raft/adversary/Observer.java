@@ -25,8 +25,13 @@ import org.apache.ratis.server.protocol.TermIndex;
  * rule rests on the order of two replies. A rule may only assume that what was seen has happened.
  */
 final class Observer {
-    /** A request that was handed to its recipient, who had shown this term by then. */
-    record Delivery(Message request, long recipientTerm) {}
+    /**
+     * A request that was handed to its recipient.
+     *
+     * @param recipientTerm the term that the recipient had shown by then
+     * @param earlierFlushes for each entry that was not on its disk, how often it had flushed that entry before
+     */
+    record Delivery(Message request, long recipientTerm, Map<TermIndex, Integer> earlierFlushes) {}
 
     /**
      * @param newestSender the highest term of a leader whose entries had been delivered to the voter. That leader may
@@ -55,6 +60,9 @@ final class Observer {
 
         /** The term that it had shown when it first flushed each entry. */
         final Map<TermIndex, Long> flushed = new HashMap<>();
+
+        /** How often it has flushed each entry, which may have been replaced in between. */
+        final Map<TermIndex, Integer> flushes = new HashMap<>();
 
         /** The entry that it has last flushed at each index. */
         final NavigableMap<Long, TermIndex> disk = new TreeMap<>();
@@ -104,11 +112,15 @@ final class Observer {
         if (!request.isRoutine()) {
             findings.record("delivered", request);
         }
+        Map<TermIndex, Integer> earlierFlushes = new HashMap<>();
         for (TermIndex entry : request.entries()) {
+            if (!entry.equals(recipient.disk.get(entry.getIndex()))) {
+                earlierFlushes.put(entry, recipient.flushes.getOrDefault(entry, 0));
+            }
             recipient.newestSender = Math.max(recipient.newestSender, request.term());
             recipient.senders.computeIfAbsent(entry, _ -> new HashSet<>()).add(request.term());
         }
-        return new Delivery(request, recipient.term);
+        return new Delivery(request, recipient.term, earlierFlushes);
     }
 
     /** Returns false if the sender has crashed. */
@@ -124,7 +136,7 @@ final class Observer {
             case AppendEntriesReplyProto append
             when append.getResult() == AppendResult.SUCCESS -> {
                 onConfirmation(delivery);
-                request.entries().forEach(entry -> checkFlushed(request, entry));
+                request.entries().forEach(entry -> checkFlushed(delivery, entry));
             }
             case InstallSnapshotReplyProto chunk
             when chunk.getResult() == InstallSnapshotResult.SUCCESS
@@ -209,12 +221,15 @@ final class Observer {
                 .toList();
     }
 
-    private void checkFlushed(Message request, TermIndex entry) {
-        Long termAtFlush = history(request.to()).flushed.get(entry);
-        findings.require(termAtFlush != null, "%s confirmed %s before its flush", request.to(), entry);
-        if (termAtFlush != null) {
-            checkNotDeposed(request, termAtFlush);
-        }
+    private void checkFlushed(Delivery delivery, TermIndex entry) {
+        Message request = delivery.request;
+        History follower = history(request.to());
+        findings.require(
+                follower.flushes.getOrDefault(entry, 0) > delivery.earlierFlushes.getOrDefault(entry, 0),
+                "%s confirmed %s before its flush",
+                request.to(),
+                entry);
+        checkNotDeposed(request, follower.flushed.getOrDefault(entry, 0L));
     }
 
     private void checkNotDeposed(Message request, long followerTerm) {
@@ -253,6 +268,7 @@ final class Observer {
 
     private static void addToDisk(History node, TermIndex entry) {
         node.flushed.putIfAbsent(entry, node.term);
+        node.flushes.merge(entry, 1, Integer::sum);
         node.disk.tailMap(entry.getIndex()).clear();
         node.disk.put(entry.getIndex(), entry);
     }

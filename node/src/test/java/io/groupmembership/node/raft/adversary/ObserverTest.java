@@ -62,6 +62,14 @@ class ObserverTest {
     }
 
     @Test
+    void aConfirmationOfAnEntryThatWasReplacedSinceItsFlush() {
+        store("a", 1, NEW);
+        store("b", 2, RIVAL);
+        Observer.Delivery again = append("a", 3, NEW);
+        assertBreaks("before its flush", () -> confirm(again));
+    }
+
+    @Test
     void aConfirmationToADeposedLeader() {
         Observer.Delivery append = append("a", 1, NEW);
         vote("b", 2, NEW, NEW);

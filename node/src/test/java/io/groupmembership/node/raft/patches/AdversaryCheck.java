@@ -25,8 +25,9 @@ final class AdversaryCheck {
         Duration duration = Duration.ofMinutes(Long.parseLong(arguments[1]));
         List<String> names = List.of(arguments).subList(2, arguments.length);
         PatchCheck.endChildrenAtExit();
+        List<Patch> patches = Patch.readAll();
         boolean passed = !names.isEmpty() || run(List.of(), logs, duration) == 0;
-        for (Patch patch : Patch.readAll()) {
+        for (Patch patch : patches) {
             if (names.contains(patch.name())) {
                 System.out.println("without " + patch.name() + ":");
                 Path directory = logs.resolve(patch.name());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.node.identity.NodeIdentity;
+import io.groupmembership.node.raft.HeldFlushes;
 import io.groupmembership.node.raft.LeaderRequests;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.RaftPeers;
@@ -52,6 +53,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class JoiningNodePatchTest {
     private static final long TERM = 1;
+
+    private static final int BACKLOG = 100;
 
     /** Twice the longest election timeout. */
     private static final Duration SILENCE = Duration.ofMillis(1_200);
@@ -201,21 +204,50 @@ class JoiningNodePatchTest {
 
     @Test
     void oldEntriesDoNotOverwriteTheConfigurationOfASnapshot() throws Exception {
-        int backlog = 100;
-        long snapshotIndex = 1_000;
-        AppendEntriesRequestProto.Builder entries = after(0).setLeaderCommit(backlog);
-        for (int index = 1; index <= backlog; index++) {
+        assertThat(send(backlog())).isEqualTo(AppendResult.SUCCESS);
+
+        assertTheSnapshotsConfigurationStays();
+    }
+
+    /** Ratis commits them after the flush, and without its lock. */
+    @Test
+    void entriesThatWaitForTheirFlushDoNotOverwriteItEither() throws Exception {
+        try (HeldFlushes flushes = new HeldFlushes(division)) {
+            var _ = joiner.server().orElseThrow().appendEntriesAsync(backlog().build());
+            flushes.awaitOne();
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(flushes::release);
+
+            assertTheSnapshotsConfigurationStays();
+        }
+    }
+
+    private AppendEntriesRequestProto.Builder backlog() {
+        AppendEntriesRequestProto.Builder entries = after(0).setLeaderCommit(BACKLOG);
+        for (int index = 1; index <= BACKLOG; index++) {
             entries.addEntries(configuration(index, LEADER).getEntries(0));
         }
-        assertThat(send(entries)).isEqualTo(AppendResult.SUCCESS);
+        return entries;
+    }
 
+    private void assertTheSnapshotsConfigurationStays() throws Exception {
+        long snapshotIndex = 1_000;
         assertThat(sendFirstChunk(TERM, snapshotIndex)).isEqualTo(InstallSnapshotResult.SUCCESS);
-        await().atMost(TestCluster.TIMEOUT).until(() -> division.getInfo().getLastAppliedIndex() == backlog);
+        await().atMost(TestCluster.TIMEOUT).until(() -> division.getInfo().getLastAppliedIndex() == BACKLOG);
 
         Path current = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
         LogEntryProto saved = LogEntryProto.parseFrom(Files.readAllBytes(current.resolve("raft-meta.conf")));
         assertThat(ends).isEmpty();
-        assertThat(saved.getIndex()).isEqualTo(snapshotIndex);
+        assertThat(saved.getIndex()).as("the saved configuration").isEqualTo(snapshotIndex);
+    }
+
+    @Test
+    void aChunkOfASnapshotThatItsLogCoversKeepsItsLaterConfiguration() throws Exception {
+        assertThat(send(configuration(1, LEADER))).isEqualTo(AppendResult.SUCCESS);
+        assertThat(send(configuration(2, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
+
+        assertThat(sendFirstChunk(TERM, 1)).isEqualTo(InstallSnapshotResult.SUCCESS);
+
+        assertThat(division.getRaftConf().getLogEntryIndex()).isEqualTo(2);
     }
 
     @Test
