@@ -26,6 +26,9 @@ final class UnknownOutcomeTest {
     private static final CannedServer.Script BUSY = problem(429, "overloaded");
     private static final String VOLUME = "." + UUID.randomUUID();
 
+    /** The last of a node's ports, none of which is open. */
+    private static final String CLOSED = "127.0.0.1:" + (FreePorts.row(51) + 50);
+
     private static CannedServer.Script problem(int status, String code) {
         return exchange -> CannedServer.send(
                 exchange,
@@ -41,10 +44,9 @@ final class UnknownOutcomeTest {
 
     /** Returns a node's state in a healthy cluster of two, as JSON. */
     private static String state(String nodeId, String role) {
-        String closed = "127.0.0.1:" + (FreePorts.row(51) + 50);
         String peers = Stream.of("node-1" + VOLUME, "node-2" + VOLUME)
                 .map(id ->
-                        new String(Json.write(new RaftState.Peer(id, closed, closed, closed)), StandardCharsets.UTF_8))
+                        new String(Json.write(new RaftState.Peer(id, CLOSED, CLOSED, CLOSED)), StandardCharsets.UTF_8))
                 .collect(Collectors.joining(","));
         return """
                 {"clusterId":"c","nodeId":"%s","peerId":"%s","role":"%s","leader":"%s","peers":[%s],"oldPeers":[]}""".formatted(nodeId, nodeId + VOLUME, role, "node-1" + VOLUME, peers);

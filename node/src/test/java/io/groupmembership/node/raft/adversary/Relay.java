@@ -5,6 +5,7 @@ import io.groupmembership.protocol.cluster.ClusterFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,7 +69,7 @@ final class Relay implements AutoCloseable {
                 .limit(CONNECTIONS)
                 .toList();
         channels.addAll(toNode);
-        Map<String, ServerServiceDefinition.Builder> services = new ConcurrentHashMap<>();
+        Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
         for (MethodDescriptor<?, ?> method : methods) {
             add(services.computeIfAbsent(method.getServiceName(), ServerServiceDefinition::builder), method, toNode);
         }
