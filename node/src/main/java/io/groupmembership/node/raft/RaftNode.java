@@ -237,7 +237,7 @@ public final class RaftNode implements Replica {
         RaftGroup group = RaftGroup.valueOf(
                 groupId,
                 identity.cluster().nodes().stream().map(RaftPeers::peer).toList());
-        RaftServer server = RaftServer.newBuilder()
+        RaftServer unpatched = RaftServer.newBuilder()
                 .setServerId(peerId)
                 .setGroup(group)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -250,6 +250,7 @@ public final class RaftNode implements Replica {
                         formatHold::reported,
                         new StateMachineCallbacks()))
                 .build();
+        RaftServer server = ((PatchedServerRpc) unpatched.getServerRpc()).server();
         startedNanos = System.nanoTime();
         server.start();
         // a loaded snapshot may already be in this epoch
@@ -821,7 +822,7 @@ public final class RaftNode implements Replica {
     // ---- for administration and metrics
 
     public Optional<RaftServer> server() {
-        return Optional.ofNullable(running).map(parts -> ((PatchedServerRpc) parts.server.getServerRpc()).server());
+        return Optional.ofNullable(running).map(ServerParts::server);
     }
 
     public Optional<RaftServer.Division> division() {

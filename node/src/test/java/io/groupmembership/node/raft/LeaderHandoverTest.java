@@ -62,6 +62,38 @@ class LeaderHandoverTest {
         }
     }
 
+    /** A leader that has removed itself closes like this, and may be told to stop at that moment. */
+    @Test
+    void aDivisionClosesUnderItsLockAlthoughATransferWaitsForThat() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+            RaftNode leader = awaitLeaderOfReadyNodes(cluster);
+            RaftServer.Division division = leader.division().orElseThrow();
+            String transferee = cluster.follower();
+            Runnable transfer = () -> {
+                var _ = TestCluster.administrator(leader).transferLeadership(transferee);
+            };
+            Thread closing = Thread.ofPlatform().daemon().start(() -> {
+                synchronized (division) {
+                    Thread.ofPlatform().daemon().start(transfer);
+                    await().until(LeaderHandoverTest::isATransferBlocked);
+                    division.close();
+                }
+            });
+
+            boolean hasClosed = closing.join(TestCluster.TIMEOUT);
+            closing.interrupt();
+
+            assertThat(hasClosed).as("the division has closed").isTrue();
+            assertThat(division.getInfo().isAlive()).isFalse();
+        }
+    }
+
+    private static boolean isATransferBlocked() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .anyMatch(thread -> thread.getKey().getState() == Thread.State.BLOCKED
+                        && Arrays.toString(thread.getValue()).contains("transferLeadershipAsync"));
+    }
+
     @Test
     void aLeaderRemovesItselfAlthoughAnAppenderFailsAtTheLastEntry() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {

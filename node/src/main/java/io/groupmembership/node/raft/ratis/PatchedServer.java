@@ -17,7 +17,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between the network and Ratis's server, for the patches that must run around the handling of a request. An
+ * Stands in front of Ratis's server, for the patches that must run around the handling of a request. An
  * interceptor of gRPC can't do that, because it neither sees a request together with its reply, nor may delay one.
  */
 final class PatchedServer implements InvocationHandler {
@@ -44,6 +44,8 @@ final class PatchedServer implements InvocationHandler {
             return switch (method.getName()) {
                 case "submitClientRequestAsync" ->
                     SameThreadRequests.submitForPeer(server, (RaftClientRequest) arguments[0]);
+                case "transferLeadershipAsync", "setConfigurationAsync" ->
+                    SameThreadRequests.administer(server, (RaftClientRequest) arguments[0]);
                 case "appendEntriesAsync" -> append((AppendEntriesRequestProto) arguments[0]);
                 case "installSnapshot" -> install((InstallSnapshotRequestProto) arguments[0]);
                 default -> method.invoke(server, arguments);

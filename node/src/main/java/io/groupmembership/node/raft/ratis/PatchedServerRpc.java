@@ -45,7 +45,7 @@ public final class PatchedServerRpc implements GrpcServices {
         this.transfers = transfers;
     }
 
-    /** Returns the server as other nodes reach it, with the patches of {@link PatchedServer}. */
+    /** Returns the server with the patches of {@link PatchedServer}. */
     public RaftServer server() {
         return server.asServer();
     }

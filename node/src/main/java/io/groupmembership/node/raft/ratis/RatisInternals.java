@@ -2,11 +2,13 @@ package io.groupmembership.node.raft.ratis;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,8 +16,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState;
@@ -49,6 +55,10 @@ final class RatisInternals {
             AtomicBoolean.class);
     private static final Method START_AS = method("RaftServerImpl", "startAsPeer", RaftPeerRole.class);
     private static final Method END_FIRST_ELECTION = method("RaftServerImpl", "setFirstElection", Object.class);
+    private static final Method TRANSFER =
+            method("RaftServerImpl", "transferLeadershipAsync", TransferLeadershipRequest.class);
+    private static final Method RECONFIGURE =
+            method("RaftServerImpl", "setConfigurationAsync", SetConfigurationRequest.class);
     private static final Method ROLE = method("RaftServerImpl", "getRole");
     private static final Method PAUSE_ELECTIONS = method("RoleInfo", "setLeaderElectionPause", boolean.class);
     private static final Field ELECTIONS_PAUSED = field(ROLE.getReturnType(), "pauseLeaderElection");
@@ -214,6 +224,19 @@ final class RatisInternals {
         Object followers = read(FOLLOWERS, state);
         synchronized (followers) {
             write(CACHED_FOLLOWERS, followers, null);
+        }
+    }
+
+    /** Begins a leadership transfer or a change of the configuration, on this thread. */
+    @SuppressWarnings("unchecked") // both methods return this type
+    static CompletableFuture<RaftClientReply> administer(RaftServer.Division division, RaftClientRequest request) {
+        Method method = request instanceof TransferLeadershipRequest ? TRANSFER : RECONFIGURE;
+        try {
+            return (CompletableFuture<RaftClientReply>) method.invoke(division, request);
+        } catch (InvocationTargetException e) {
+            return CompletableFuture.failedFuture(new CompletionException(e.getCause()));
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(method + " can't be called", e);
         }
     }
 

@@ -41,6 +41,18 @@ public final class SameThreadRequests {
     }
 
     /**
+     * Submits a leadership transfer or a change of the configuration. On Ratis's thread, it could deadlock: it needs the
+     * division's lock, and a leader that has removed itself holds that while it waits for its threads to end.
+     */
+    static CompletableFuture<RaftClientReply> administer(RaftServer server, RaftClientRequest request) {
+        try {
+            return RatisInternals.administer(server.getDivision(request.getRaftGroupId()), request);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(new CompletionException(e));
+        }
+    }
+
+    /**
      * Removes the reason from the refusal of a new leader that is still applying its log. Ratis's client would give up
      * its stream for that reason, so each retry would cost both nodes a TLS handshake.
      */
