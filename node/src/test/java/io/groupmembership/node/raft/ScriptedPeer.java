@@ -22,10 +22,17 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.util.MD5FileUtil;
 
 /** Plays a leader or a candidate towards a real node, over a connection of its own. Each reply has a timeout. */
 final class ScriptedPeer implements AutoCloseable {
+    /** Not one of the node's threads, which a request may block. */
+    private static final EventLoopGroup THREAD =
+            new NioEventLoopGroup(1, Thread.ofPlatform().daemon().factory());
+
     private final RaftNode node;
     private final LeaderRequests requests;
     private final ManagedChannel channel;
@@ -35,6 +42,8 @@ final class ScriptedPeer implements AutoCloseable {
         this.requests =
                 new LeaderRequests(RaftPeerId.valueOf(peerId), node.division().orElseThrow());
         this.channel = NettyChannelBuilder.forTarget(node.self().address())
+                .eventLoopGroup(THREAD)
+                .channelType(NioSocketChannel.class)
                 .proxyDetector(_ -> null)
                 .usePlaintext()
                 .build();

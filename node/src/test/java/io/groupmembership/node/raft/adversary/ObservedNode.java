@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -32,13 +34,16 @@ final class ObservedNode implements AutoCloseable {
     /** From the first of a node's ports to its last. */
     private static final int PORTS = 51;
 
+    /** The first ports of closed nodes. A long run would otherwise use up the ports of all tests. */
+    private static final Queue<Integer> RELEASED_PORTS = new ConcurrentLinkedQueue<>();
+
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(100);
     private static final int ENTRIES_AFTER_SNAPSHOT = 5;
 
     private final String id;
     private final Path volume;
     private final RaftState.Peer peer;
-    private final int basePort = FreePorts.row(PORTS);
+    private final int basePort = Optional.ofNullable(RELEASED_PORTS.poll()).orElseGet(() -> FreePorts.row(PORTS));
     private final Observer observer;
     private final Scheduler scheduler;
     private final Findings findings;
@@ -139,6 +144,7 @@ final class ObservedNode implements AutoCloseable {
             run.cutOff();
             run.stop();
         }
+        RELEASED_PORTS.add(basePort);
     }
 
     /** The node from one start to its crash. */
