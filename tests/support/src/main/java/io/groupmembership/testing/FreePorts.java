@@ -1,12 +1,11 @@
 package io.groupmembership.testing;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
@@ -26,11 +25,11 @@ public final class FreePorts {
     private static final int BLOCKS = 98;
     private static final int CLUSTER_PORTS = 60;
 
-    /** Kept, because a socket without a reference may be closed. */
-    private static final List<ServerSocket> GUARDS = new ArrayList<>();
-
-    private static int next;
-    private static int end;
+    /**
+     * The system property with the next port. Quarkus loads this class anew for each test profile, and a block for each
+     * copy would use up all ports.
+     */
+    private static final String NEXT = "test.next-free-port";
 
     private FreePorts() {}
 
@@ -45,37 +44,49 @@ public final class FreePorts {
     }
 
     /** Returns the first of {@code length} such ports in a row. */
-    public static synchronized int row(int length) {
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // all copies of this class must share the lock
+    public static int row(int length) {
         if (length >= BLOCK) {
             throw new IllegalArgumentException("at most " + (BLOCK - 1) + " ports in a row");
         }
-        while (true) {
-            if (next + length > end) {
-                takeBlock();
-            }
-            int first = next++;
-            if (IntStream.range(first, first + length).allMatch(FreePorts::isFree)) {
-                next = first + length;
-                return first;
+        synchronized (System.class) {
+            for (int first = Integer.getInteger(NEXT, FIRST); ; first++) {
+                int offset = (first - FIRST) % BLOCK;
+                if (offset == 0 || offset + length > BLOCK) {
+                    first = takeBlock() + 1;
+                }
+                if (IntStream.range(first, first + length).allMatch(FreePorts::isFree)) {
+                    System.setProperty(NEXT, String.valueOf(first + length));
+                    return first;
+                }
             }
         }
     }
 
-    private static void takeBlock() {
+    /** Returns the first port of a block that now belongs to this process. */
+    private static int takeBlock() {
         int start = ThreadLocalRandom.current().nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {
             int first = FIRST + (start + i) % BLOCKS * BLOCK;
             try {
-                GUARDS.add(new ServerSocket(first, 1, InetAddress.getLoopbackAddress()));
-                next = first + 1;
-                end = first + BLOCK;
-                return;
+                ServerSocket guard = new ServerSocket(first, 1, InetAddress.getLoopbackAddress());
+                // a socket without a reference may be closed, and this class may be unloaded
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> close(guard)));
+                return first;
             } catch (IOException _) {
                 // another process has it, or this one has used it up
             }
         }
         throw new IllegalStateException(
                 "all ports from " + FIRST + " to " + (FIRST + BLOCKS * BLOCK - 1) + " are used");
+    }
+
+    private static void close(ServerSocket guard) {
+        try {
+            guard.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean isFree(int port) {
