@@ -313,7 +313,8 @@ class JoiningNodePatchTest {
     }
 
     private void assertWaitsForItsAdmission() throws Exception {
-        Thread.sleep(SILENCE);
+        // a node that is starting stretches its election timeout
+        Thread.sleep(SILENCE.multipliedBy(ElectionTimeout.factorWhileStarting(division, 1)));
         assertThat(ends).isEmpty();
 
         assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
