@@ -42,9 +42,17 @@ final class PeerAdmission {
         return joining;
     }
 
-    /** Records that a committed configuration includes this peer. The marker stays until it has caught up. */
+    /**
+     * Records that a committed configuration includes this peer. That can't wait: once a snapshot covers the
+     * configuration, a restart does not apply it again.
+     */
     void onAdmitted() {
         joining = false;
+        try {
+            Files.deleteIfExists(markerFile);
+        } catch (IOException e) {
+            LOG.warn("{} stays on the volume until the next start: {}", markerFile, e.toString());
+        }
     }
 
     /** Whether the peer's own log says that it was removed. Most removed peers never receive that entry. */
@@ -80,9 +88,8 @@ final class PeerAdmission {
             return;
         }
         complete = true;
-        joining = false;
+        onAdmitted();
         try {
-            Files.deleteIfExists(markerFile);
             if (RetainedData.delete(identity.dataDirectory())) {
                 LOG.info("this peer has caught up, and has deleted the data from before its reset");
             }

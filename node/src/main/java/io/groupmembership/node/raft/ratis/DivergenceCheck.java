@@ -21,37 +21,45 @@ final class DivergenceCheck {
 
     static void check(RaftServer.Division division, AppendEntriesRequestProto request) {
         RaftRpcRequestProto from = request.getServerRequest();
-        if (request.hasPreviousLog()) {
-            check(
-                    division,
-                    from,
-                    request.getPreviousLog().getTerm(),
-                    request.getPreviousLog().getIndex());
+        long committed = committedIndex(division);
+        if (request.hasPreviousLog() && request.getPreviousLog().getIndex() <= committed) {
+            compare(division, from, TermIndex.valueOf(request.getPreviousLog()));
         }
         for (LogEntryProto entry : request.getEntriesList()) {
-            check(division, from, entry.getTerm(), entry.getIndex());
+            if (entry.getIndex() <= committed) {
+                compare(division, from, TermIndex.valueOf(entry));
+            }
         }
     }
 
     static void check(RaftServer.Division division, InstallSnapshotRequestProto chunk) {
         TermIndex last = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
-        check(division, chunk.getServerRequest(), last.getTerm(), last.getIndex());
+        if (last.getIndex() <= committedIndex(division)) {
+            compare(division, chunk.getServerRequest(), last);
+        }
     }
 
-    private static void check(RaftServer.Division division, RaftRpcRequestProto from, long term, long index) {
-        TransportHooks node = TransportHooks.of(division);
-        // Ratis forgets its commit index in a restart, and would then replace the entries that differ
-        long committed = Math.max(division.getRaftLog().getLastCommittedIndex(), node.savedCommitIndex());
+    /** Ratis forgets its commit index in a restart, and would then replace the entries that differ. */
+    private static long committedIndex(RaftServer.Division division) {
+        return Math.max(
+                division.getRaftLog().getLastCommittedIndex(),
+                TransportHooks.of(division).savedCommitIndex());
+    }
+
+    private static void compare(RaftServer.Division division, RaftRpcRequestProto from, TermIndex leaders) {
+        long term = leaders.getTerm();
+        long index = leaders.getIndex();
         // no entry has term 0: that is an empty field
-        if (term == 0 || index > committed) {
+        if (term == 0) {
             return;
         }
         Optional.ofNullable(division.getRaftLog().getTermIndex(index))
                 .filter(own -> own.getTerm() != term && !isReplacedBySnapshot(division, index))
-                .ifPresent(own -> node.onDivergence(
-                        RaftPeerId.valueOf(from.getRequestorId()),
-                        "entry " + index + " is committed here with term " + own.getTerm()
-                                + ", but the leader has it with term " + term));
+                .ifPresent(own -> TransportHooks.of(division)
+                        .onDivergence(
+                                RaftPeerId.valueOf(from.getRequestorId()),
+                                "entry " + index + " is committed here with term " + own.getTerm()
+                                        + ", but the leader has it with term " + term));
     }
 
     /** Whether the entry belongs to a log that does not lead up to the snapshot. This node has never applied it. */

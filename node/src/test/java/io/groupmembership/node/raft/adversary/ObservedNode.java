@@ -194,12 +194,7 @@ final class ObservedNode implements AutoCloseable {
 
         private void onExit(String line) {
             if (!isCutOff) {
-                // a node that restarts within a second of its admission does not know that it was admitted
-                findings.require(
-                        isLeaving && (line.contains("was removed") || line.equals("the Raft division closed")),
-                        "%s exited: %s",
-                        id,
-                        line);
+                findings.require(isLeaving && line.contains("was removed"), "%s exited: %s", id, line);
                 crash();
             }
         }

@@ -135,7 +135,7 @@ class JoiningNodePatchTest {
 
         assertThat(send(replacement)).isEqualTo(AppendResult.SUCCESS);
 
-        Thread.sleep(SILENCE.multipliedBy(ElectionTimeout.factor(division)));
+        Thread.sleep(SILENCE.multipliedBy(ElectionTimeout.factorWhileStarting(division, 1)));
         assertThat(ends).as("exits after the admission was replaced").isEmpty();
         AppendEntriesRequestProto.Builder again = configuration(2, LEADER, self).setLeaderTerm(TERM + 1);
         again.getPreviousLogBuilder().setTerm(TERM + 1);
@@ -177,6 +177,23 @@ class JoiningNodePatchTest {
 
         assertThat(vote(self, true)).isTrue();
         awaitRequestForAVote();
+    }
+
+    /** The snapshot that it takes when it stops covers the admission, so it never applies that entry again. */
+    @Test
+    void itKnowsAfterARestartThatItWasAdmitted() throws Exception {
+        assertThat(send(configuration(1, LEADER, self).setLeaderCommit(1))).isEqualTo(AppendResult.SUCCESS);
+        await().atMost(TestCluster.TIMEOUT).until(() -> division.getInfo().getLastAppliedIndex() == 1);
+        stop();
+        start();
+        RaftConfiguration removal =
+                ServerImplUtils.newRaftConfiguration(List.of(LEADER), List.of(), 2, List.of(LEADER, self), List.of());
+
+        assertThat(send(after(1).addEntries(LogProtoUtils.toLogEntryProto(removal, TERM, 2))))
+                .isEqualTo(AppendResult.SUCCESS);
+
+        await().atMost(TestCluster.TIMEOUT).until(() -> !ends.isEmpty());
+        assertThat(ends.getFirst()).contains("was removed from its cluster");
     }
 
     @Test
