@@ -1,5 +1,10 @@
 package io.groupmembership.cli;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 
 /** Why a command failed: one line for people, and an {@link ExitCode} for scripts. */
@@ -38,6 +43,22 @@ public final class CliFailure extends RuntimeException {
         this.exitCode = exitCode;
         this.kind = kind;
         this.idempotencyKey = idempotencyKey;
+    }
+
+    /** Names the exception's class only if the message does not say what went wrong. */
+    public static String describe(Exception e) {
+        boolean hasReason = e instanceof FileSystemException file
+                ? file.getReason() != null
+                : e.getClass().equals(IOException.class) && e.getMessage() != null;
+        if (hasReason) {
+            return String.valueOf(e.getMessage());
+        }
+        return switch (e) {
+            case AccessDeniedException _ -> e.getMessage() + ": permission denied";
+            case DirectoryNotEmptyException _ -> e.getMessage() + ": directory not empty";
+            case NoSuchFileException _ -> e.getMessage() + ": no such file or directory";
+            default -> e.toString();
+        };
     }
 
     /** The key of a write whose outcome is unknown; empty for other failures. */

@@ -28,13 +28,8 @@ import io.groupmembership.cli.up.DownCommand;
 import io.groupmembership.cli.up.StatusCommand;
 import io.groupmembership.cli.up.UpCommand;
 import io.groupmembership.cli.upgrade.CompleteUpgradeCommand;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -197,27 +192,11 @@ public final class GmCommand implements Callable<Integer> {
             invocation.printErr("error: " + failure.line() + advice);
             return failure.exitCode();
         }
-        invocation.printErr("error: " + describe(e));
+        invocation.printErr("error: " + CliFailure.describe(e));
         if (invocation.environment().containsKey("GM_DEBUG")) {
             e.printStackTrace(invocation.err());
         }
         return ExitCode.ERROR;
-    }
-
-    /** Names the exception's class only if the message does not say what went wrong. */
-    public static String describe(Exception e) {
-        boolean hasReason = e instanceof FileSystemException file
-                ? file.getReason() != null
-                : e.getClass().equals(IOException.class) && e.getMessage() != null;
-        if (hasReason) {
-            return String.valueOf(e.getMessage());
-        }
-        return switch (e) {
-            case AccessDeniedException _ -> e.getMessage() + ": permission denied";
-            case DirectoryNotEmptyException _ -> e.getMessage() + ": directory not empty";
-            case NoSuchFileException _ -> e.getMessage() + ": no such file or directory";
-            default -> e.toString();
-        };
     }
 
     private static int reportUsageError(Invocation invocation, ParameterException e, List<String> arguments) {

@@ -44,6 +44,18 @@ final class ArchitectureTest {
                 .check(CLI);
     }
 
+    /** The top package has both the list of all commands and what they share, so the next test leaves it out. */
+    @Test
+    void noCommandUsesTheListOfAllCommands() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.groupmembership.cli")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(GmCommand.class)
+                .check(CLI);
+    }
+
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.groupmembership.cli.(*)..")

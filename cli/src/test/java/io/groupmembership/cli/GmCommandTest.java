@@ -139,13 +139,13 @@ final class GmCommandTest {
 
     @Test
     void anUnexpectedFailureNamesItsClassOnlyIfTheMessageHasNoReason() {
-        assertThat(GmCommand.describe(new AccessDeniedException("a"))).isEqualTo("a: permission denied");
-        assertThat(GmCommand.describe(new NoSuchFileException("a"))).isEqualTo("a: no such file or directory");
-        assertThat(GmCommand.describe(new FileSystemException("a", "b", "Too many links")))
+        assertThat(CliFailure.describe(new AccessDeniedException("a"))).isEqualTo("a: permission denied");
+        assertThat(CliFailure.describe(new NoSuchFileException("a"))).isEqualTo("a: no such file or directory");
+        assertThat(CliFailure.describe(new FileSystemException("a", "b", "Too many links")))
                 .isEqualTo("a -> b: Too many links");
-        assertThat(GmCommand.describe(new IOException("Broken pipe"))).isEqualTo("Broken pipe");
-        assertThat(GmCommand.describe(new IOException())).isEqualTo("java.io.IOException");
-        assertThat(GmCommand.describe(new NotDirectoryException("a"))).endsWith("NotDirectoryException: a");
+        assertThat(CliFailure.describe(new IOException("Broken pipe"))).isEqualTo("Broken pipe");
+        assertThat(CliFailure.describe(new IOException())).isEqualTo("java.io.IOException");
+        assertThat(CliFailure.describe(new NotDirectoryException("a"))).endsWith("NotDirectoryException: a");
     }
 
     @Test

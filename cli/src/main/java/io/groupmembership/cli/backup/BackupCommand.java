@@ -2,7 +2,6 @@ package io.groupmembership.cli.backup;
 
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
-import io.groupmembership.cli.GmCommand;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.StandardOutput;
 import io.groupmembership.cli.http.Connector;
@@ -130,14 +129,14 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (FileAlreadyExistsException e) {
             throw targetExists();
         } catch (IOException e) {
-            throw new IOException("can't copy the backup to " + file + ": " + GmCommand.describe(e), e);
+            throw new IOException("can't copy the backup to " + file + ": " + CliFailure.describe(e), e);
         }
         if (series.isPresent()) {
             try {
                 series.get().prune(file);
             } catch (IOException e) {
                 throw new IOException(
-                        "wrote " + file + ", but can't delete older backups: " + GmCommand.describe(e), e);
+                        "wrote " + file + ", but can't delete older backups: " + CliFailure.describe(e), e);
             }
         }
         String words =

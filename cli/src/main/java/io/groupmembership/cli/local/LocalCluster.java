@@ -3,7 +3,6 @@ package io.groupmembership.cli.local;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.http.Connector;
-import io.groupmembership.cli.up.NodeSupervisor;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.io.IOException;
@@ -20,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster of node processes on this machine. It starts and ends them only when told: a node that dies stays dead
- * ({@link NodeSupervisor} restarts them). Its state is kept in its directory.
+ * until the caller restarts it. Its state is kept in its directory.
  *
  * <p>Thread-safe.
  */
