@@ -1,19 +1,17 @@
 package io.groupmembership.node.tls;
 
 import io.groupmembership.protocol.tls.CertificateLife;
+import io.groupmembership.protocol.tls.ReloadingKeyManager;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -26,13 +24,11 @@ import org.slf4j.LoggerFactory;
 public final class NodeCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
-    /** Resumed sessions skip the check of certificates, so their lifetime is short, in case a CA is dropped. */
-    private static final int SESSION_SECONDS = 60;
-
     private final TlsFiles files;
     private final ReloadingTls authorities;
     private final ReloadingTls identity;
-    private final CheckedKeyManager keys;
+    private final CertificateChoice choice;
+    private final X509ExtendedKeyManager keys;
     private volatile Optional<String> reloadWarning = Optional.empty();
     private volatile Optional<String> keyWarning = Optional.empty();
 
@@ -48,15 +44,17 @@ public final class NodeCertificates {
                 files, e -> LOG.warn("gm.tls-dir: {}; the previous certificates stay in use", e.getMessage()));
         // the other one reads ca.crt too, and reports its failures
         this.authorities = ReloadingTls.of(new TlsFiles(files.ca(), Optional.empty(), Optional.empty()), _ -> {});
-        this.keys = new CheckedKeyManager(
-                identity.keyManager(), new PeerAcceptance(identity.trustManager(Set.of()), host), clock);
+        this.choice = new CertificateChoice(
+                identity.material(), new PeerAcceptance(identity.trustManager(Set.of()), host), clock);
+        this.keys = new ReloadingKeyManager(choice);
     }
 
     /** Reloads the files if that is due, and brings the warnings up to date. */
     public synchronized void refresh() {
-        keys.refresh();
-        // ReloadingTls reports when a failure begins, but not when it ends
-        reloadWarning = identity.failures() == 0 ? Optional.empty() : tryToLoad();
+        choice.refresh();
+        reloadWarning = identity.currentFailure()
+                .map(failure -> "gm.tls-dir can't be reloaded, so the previous certificates stay in use, and this node"
+                        + " would not start again: " + failure);
         Optional<String> exposedKey = reloadWarning.isPresent()
                 ? Optional.empty()
                 : KeyFilePermissions.refusalReason(files.key().orElseThrow())
@@ -67,19 +65,9 @@ public final class NodeCertificates {
         keyWarning = exposedKey;
     }
 
-    private Optional<String> tryToLoad() {
-        try {
-            var _ = ReloadingTls.of(files);
-            return Optional.empty();
-        } catch (TlsException e) {
-            return Optional.of("gm.tls-dir can't be reloaded, so the previous certificates stay in use, and this node"
-                    + " would not start again: " + e.getMessage());
-        }
-    }
-
     /** Returns what is wrong with the files. Each text ends with a colon and what to correct. Does not block. */
     public List<String> warnings() {
-        return Stream.of(reloadWarning, keys.warning(), keyWarning)
+        return Stream.of(reloadWarning, choice.warning(), keyWarning)
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -95,14 +83,7 @@ public final class NodeCertificates {
 
     /** @param peerGroups as in {@link #trustManager} */
     public SSLContext sslContext(Set<String> peerGroups) {
-        try {
-            SSLContext context = SSLContext.getInstance(ReloadingTls.PROTOCOL);
-            context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager(peerGroups)}, null);
-            context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS 1.3", e);
-        }
+        return ReloadingTls.context(keys, trustManager(peerGroups));
     }
 
     public SSLContext sslContext() {
@@ -111,7 +92,7 @@ public final class NodeCertificates {
 
     /** Returns when the certificate in use is valid. */
     public CertificateLife life() {
-        X509Certificate certificate = keys.certificate();
+        X509Certificate certificate = choice.current().identity().orElseThrow().certificate();
         return new CertificateLife(
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());

@@ -26,7 +26,7 @@ final class FileMaterialSource implements TlsMaterialSource {
 
     private volatile long readNanos;
     /** Why the last reload failed. It is written only under the lock. */
-    private String problem = "";
+    private volatile String problem = "";
 
     FileMaterialSource(TlsFiles files, Consumer<TlsException> onFailure, LongSupplier nanos) throws TlsException {
         this.files = files;
@@ -72,6 +72,10 @@ final class FileMaterialSource implements TlsMaterialSource {
     @Override
     public Optional<TlsMaterial> ofVersion(long version) {
         return latest.ofVersion(version);
+    }
+
+    Optional<String> currentFailure() {
+        return Optional.of(problem).filter(message -> !message.isEmpty());
     }
 
     long failures() {

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Presents the current certificate, whichever CAs the other side trusts. An alias is the version of the loaded files.
  */
-final class ReloadingKeyManager extends X509ExtendedKeyManager {
+public final class ReloadingKeyManager extends X509ExtendedKeyManager {
     private final TlsMaterialSource live;
 
-    ReloadingKeyManager(TlsMaterialSource live) {
+    public ReloadingKeyManager(TlsMaterialSource live) {
         this.live = live;
     }
 

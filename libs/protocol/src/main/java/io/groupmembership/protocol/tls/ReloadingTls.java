@@ -76,7 +76,7 @@ public final class ReloadingTls {
         return context(keyManager, trustManager(peerGroups));
     }
 
-    static SSLContext context(KeyManager keys, TrustManager trust) {
+    public static SSLContext context(KeyManager keys, TrustManager trust) {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
@@ -120,6 +120,16 @@ public final class ReloadingTls {
         return live.current()
                 .identity()
                 .map(identity -> identity.certificate().getNotBefore().toInstant());
+    }
+
+    /** Returns the content of the files, for a caller that chooses among their versions. */
+    public TlsMaterialSource material() {
+        return live;
+    }
+
+    /** Why the files could not be loaded at their last check; empty if they could. */
+    public Optional<String> currentFailure() {
+        return live.currentFailure();
     }
 
     /** The number of failed attempts to load new files. */

@@ -17,7 +17,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *
  * @param version grows with each change, so that a handshake uses the key that belongs to the certificate it presented
  */
-record TlsMaterial(long version, X509ExtendedTrustManager trust, Optional<Identity> identity) {
+public record TlsMaterial(long version, X509ExtendedTrustManager trust, Optional<Identity> identity) {
     /** The content of the files, compared to find changes. */
     record Texts(String ca, Optional<String> certificate, Optional<String> key) {
         static Texts read(TlsFiles files) throws TlsException {
@@ -37,8 +37,8 @@ record TlsMaterial(long version, X509ExtendedTrustManager trust, Optional<Identi
     }
 
     /** This side's certificate and key. */
-    record Identity(List<X509Certificate> chain, PrivateKey key) {
-        X509Certificate certificate() {
+    public record Identity(List<X509Certificate> chain, PrivateKey key) {
+        public X509Certificate certificate() {
             return chain.get(0);
         }
 

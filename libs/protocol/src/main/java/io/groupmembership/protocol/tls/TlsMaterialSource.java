@@ -3,7 +3,7 @@ package io.groupmembership.protocol.tls;
 import java.util.Optional;
 
 /** The certificate and the trusted CAs of one side of a connection, whatever their source. Thread-safe. */
-interface TlsMaterialSource {
+public interface TlsMaterialSource {
     TlsMaterial current();
 
     /**
