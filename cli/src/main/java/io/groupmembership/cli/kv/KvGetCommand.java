@@ -5,13 +5,11 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
+import io.groupmembership.protocol.api.Keys;
 import java.io.Console;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -61,22 +59,15 @@ public final class KvGetCommand extends KeyCommand {
         return value.length > 0 && value[value.length - 1] == '\n';
     }
 
-    /** Returns the fields for JSON output. A value that is not UTF-8 is encoded in Base64. */
+    /** Returns the fields for JSON output. A value that is not text is encoded in Base64, as in a list. */
     private Map<String, Object> described(Answer answer) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("namespace", namespace());
         fields.put("key", key);
         fields.put("version", version(answer));
-        try {
-            fields.put(
-                    "value",
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(answer.body()))
-                            .toString());
-        } catch (CharacterCodingException e) {
-            fields.put("valueBase64", Base64.getEncoder().encodeToString(answer.body()));
-        }
+        Keys.Key described = Keys.Key.withValue(key, version(answer), answer.body());
+        Optional.ofNullable(described.value()).ifPresent(text -> fields.put("value", text));
+        Optional.ofNullable(described.valueBase64()).ifPresent(encoded -> fields.put("valueBase64", encoded));
         return fields;
     }
 }

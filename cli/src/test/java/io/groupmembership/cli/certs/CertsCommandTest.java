@@ -126,7 +126,7 @@ final class CertsCommandTest {
         GmRun encrypted = certs("issue", "ann");
 
         assertThat(wide.exitCode()).isEqualTo(ExitCode.ERROR);
-        assertThat(wide.err()).endsWith("ca.key: it is UTF-16: save it as UTF-8\n");
+        assertThat(wide.err()).contains("ca.key: has no private key in PEM (ASCII text with");
         assertThat(encrypted.err()).contains("ca.key: has an encrypted key: decrypt it: openssl pkey");
         assertThat(directory().resolve("ann")).doesNotExist();
     }

@@ -98,6 +98,15 @@ final class KvCommandTest {
     }
 
     @Test
+    void getEncodesAValueWithAControlCharacterAsAListDoes() {
+        try (CannedServer server = holding("a\0b")) {
+            assertThat(GmRun.of(server.url(), "kv", "get", "a", "-o", "json").out())
+                    .contains("\"valueBase64\" : \"YQBi\"")
+                    .doesNotContain("\"value\"");
+        }
+    }
+
+    @Test
     void getPrintsTheBytesAndNothingElse() {
         try (CannedServer server = holding("no newline")) {
             assertThat(GmRun.of(server.url(), "kv", "get", "a").out()).isEqualTo("no newline");

@@ -8,7 +8,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SavedTextTest {
@@ -23,23 +22,12 @@ class SavedTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-16, it is UTF-16: save it as UTF-8",
-        "UTF-16LE, it is UTF-16: save it as UTF-8",
-        "UTF-32, it is UTF-32: save it as UTF-8",
-        "windows-1252, line 2 is not UTF-8: save the file as UTF-8"
-    })
-    void anotherEncodingIsRefused(String encoding, String problem) {
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-32", "windows-1252"})
+    void anotherEncodingIsRefused(String encoding) {
         byte[] saved = TEXT.getBytes(Charset.forName(encoding));
-
-        assertThatIOException().isThrownBy(() -> SavedText.utf8(saved)).withMessage(problem);
-    }
-
-    @Test
-    void asciiIsReadDespiteCommentsInAnotherCodePage() throws IOException {
-        assertThat(SavedText.ascii((TEXT + "-----BEGIN").getBytes(StandardCharsets.ISO_8859_1)))
-                .endsWith("\r\n-----BEGIN");
-        assertThatIOException().isThrownBy(() -> SavedText.ascii("-----BEGIN".getBytes(StandardCharsets.UTF_16)));
+        assertThatIOException()
+                .isThrownBy(() -> SavedText.utf8(saved))
+                .withMessage("it is not UTF-8: save it as UTF-8");
     }
 
     @ParameterizedTest
@@ -56,6 +44,6 @@ class SavedTextTest {
                 .withMessage("must have one line of printable ASCII");
         assertThatIOException()
                 .isThrownBy(() -> SavedText.token("abc".getBytes(StandardCharsets.UTF_16)))
-                .withMessageContaining("UTF-16");
+                .withMessageContaining("not UTF-8");
     }
 }

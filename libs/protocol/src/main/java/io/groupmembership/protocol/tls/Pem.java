@@ -2,7 +2,6 @@ package io.groupmembership.protocol.tls;
 
 import java.io.ByteArrayInputStream;
 import java.nio.BufferUnderflowException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -27,12 +26,6 @@ public final class Pem {
     private static final Pattern CERTIFICATE = Pattern.compile(
             "-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]*)-----END (?:X509 |TRUSTED )?CERTIFICATE-----");
 
-    /** The first bytes of every certificate in DER, as ISO 8859-1. */
-    private static final String DER_SEQUENCE = "0\u0082";
-
-    /** The version number that follows these and the length in a PKCS #12 file. */
-    private static final String PKCS12_VERSION = "\u0002\u0001\u0003";
-
     private Pem() {}
 
     /**
@@ -52,29 +45,15 @@ public final class Pem {
                 throw new CertificateException("has a damaged certificate at line " + lineOf(text, block.start()), e);
             }
         }
-        if (certificates.isEmpty() && text.contains("-----BEGIN PKCS7-----")) {
-            factory.generateCertificates(new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)))
-                    .forEach(one -> certificates.add((X509Certificate) one));
-        }
         if (certificates.isEmpty()) {
-            throw new CertificateException("has no certificate in PEM" + instead(text));
+            throw new CertificateException("has no certificate in PEM (ASCII text with BEGIN CERTIFICATE)"
+                    + (text.contains("PRIVATE KEY-----") ? ", but a private key" : ""));
         }
         return List.copyOf(certificates);
     }
 
     private static long lineOf(String text, int at) {
         return text.substring(0, at).chars().filter(c -> c == '\n').count() + 1;
-    }
-
-    /** Says what the text contains instead of a certificate. */
-    private static String instead(String text) {
-        if (text.startsWith(DER_SEQUENCE) && text.startsWith(PKCS12_VERSION, 4)) {
-            return ", but is PKCS #12: convert it: openssl pkcs12 -in OLD -nokeys -out NEW";
-        }
-        if (text.startsWith(DER_SEQUENCE)) {
-            return ", but one in DER: convert it: openssl x509 -inform der -in OLD -out NEW";
-        }
-        return text.contains("PRIVATE KEY-----") ? ", but a private key" : "";
     }
 
     /**
@@ -90,7 +69,7 @@ public final class Pem {
             throw new GeneralSecurityException(
                     text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")
                             ? "has an encrypted key: decrypt it: openssl pkey -in OLD -out NEW"
-                            : "has no private key in PEM (BEGIN PRIVATE KEY, RSA PRIVATE KEY or EC PRIVATE KEY)");
+                            : "has no private key in PEM (ASCII text with BEGIN PRIVATE KEY, RSA PRIVATE KEY or EC PRIVATE KEY)");
         }
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(block.group(2));

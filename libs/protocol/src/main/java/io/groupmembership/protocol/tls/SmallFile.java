@@ -1,8 +1,8 @@
 package io.groupmembership.protocol.tls;
 
-import io.groupmembership.protocol.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -17,9 +17,9 @@ public final class SmallFile {
 
     private SmallFile() {}
 
-    /** Reads certificates or a key, as an editor may have saved them. */
+    /** Reads certificates or a key. Only their ASCII matters, so comments may have any encoding that extends it. */
     public static String readPem(Path file) throws IOException {
-        return SavedText.ascii(read(file, MAX_PEM_KIB));
+        return new String(read(file, MAX_PEM_KIB), StandardCharsets.ISO_8859_1);
     }
 
     /**

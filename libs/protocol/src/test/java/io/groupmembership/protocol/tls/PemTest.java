@@ -7,9 +7,12 @@ import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.StrictPem;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,9 +22,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and keys as people have them. */
 class PemTest {
+    private static final String NO_CERTIFICATE = "has no certificate in PEM (ASCII text with BEGIN CERTIFICATE)";
+
     private final CertificateAuthority authority =
             CertificateAuthority.create("one", Duration.ofDays(1), Instant.now());
     private final X509Certificate certificate = authority.keyed().certificate();
@@ -59,26 +65,45 @@ class PemTest {
 
     @Test
     void aFileWithoutACertificateIsReported() throws CertificateEncodingException {
-        refused("", "has no certificate in PEM");
-        refused(key, "has no certificate in PEM, but a private key");
-        refused(
-                new String(certificate.getEncoded(), StandardCharsets.ISO_8859_1),
-                "has no certificate in PEM, but one in DER: convert it: openssl x509 -inform der -in OLD -out NEW");
+        refused("", NO_CERTIFICATE);
+        refused(key, NO_CERTIFICATE + ", but a private key");
+        refused(new String(certificate.getEncoded(), StandardCharsets.ISO_8859_1), NO_CERTIFICATE);
         refused("\n" + pem.replaceFirst("MII", "AAA"), "has a damaged certificate at line 2");
         refused(pem.replace("\n", "\\n"), "has a damaged certificate at line 1");
     }
 
     @Test
-    void aKeyStoreIsNamed() throws Exception {
+    void aFileIsReadDespiteAByteOrderMarkOrCommentsInAnotherCodePage(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("ca.crt");
+
+        Files.writeString(file, "\uFEFF" + pem);
+        assertThat(Pem.certificates(SmallFile.readPem(file))).containsExactly(certificate);
+        Files.writeString(file, "# Zürich\r\n" + pem, StandardCharsets.ISO_8859_1);
+        assertThat(Pem.certificates(SmallFile.readPem(file))).containsExactly(certificate);
+        Files.writeString(file, pem, StandardCharsets.UTF_16);
+        refused(SmallFile.readPem(file), NO_CERTIFICATE);
+    }
+
+    @Test
+    void aBundleInPkcs7IsRefused() throws Exception {
+        byte[] bundle = CertificateFactory.getInstance("X.509")
+                .generateCertPath(List.of(certificate))
+                .getEncoded("PKCS7");
+
+        refused(
+                "-----BEGIN PKCS7-----\n" + Base64.getMimeEncoder().encodeToString(bundle) + "\n-----END PKCS7-----\n",
+                NO_CERTIFICATE);
+    }
+
+    @Test
+    void aKeyStoreIsRefused() throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setCertificateEntry("one", certificate);
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         store.store(file, "secret".toCharArray());
 
-        refused(
-                file.toString(StandardCharsets.ISO_8859_1),
-                "has no certificate in PEM, but is PKCS #12: convert it: openssl pkcs12 -in OLD -nokeys -out NEW");
+        refused(file.toString(StandardCharsets.ISO_8859_1), NO_CERTIFICATE);
     }
 
     private static void refused(String text, String words) {
