@@ -9,7 +9,9 @@ import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.groupmembership.protocol.files.DurableFile;
 import io.groupmembership.protocol.files.PrivateDirectory;
+import io.groupmembership.protocol.files.PrivateFile;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +53,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterDirectory(Path path) {
     static final String CLUSTER_FILE = "cluster.json";
-
-    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
     private static final String ADMINISTRATORS_ONLY = """
             # Who may do what. Nodes reload this file within ten seconds of a change. See docs/security.md.
@@ -279,7 +276,7 @@ public record ClusterDirectory(Path path) {
         if (timing == TimingProfile.USUAL) {
             Files.deleteIfExists(timingFile());
         } else {
-            write(timingFile(), timing.text(), Set.of());
+            DurableFile.replace(timingFile(), timing.text().getBytes(StandardCharsets.UTF_8));
         }
         write(clusterFile(), cluster);
     }
@@ -287,14 +284,16 @@ public record ClusterDirectory(Path path) {
     /** Creates a policy that allows administrators everything and others nothing, unless there is a policy. */
     void ensurePolicy() throws IOException {
         if (!Files.exists(policyFile())) {
-            write(policyFile(), ADMINISTRATORS_ONLY, OWNER_ONLY);
+            DurableFile.replace(
+                    policyFile(), ADMINISTRATORS_ONLY.getBytes(StandardCharsets.UTF_8), PrivateFile.OWNER_ONLY);
         }
     }
 
     /** Creates the secrets file if it is missing, as in directories that older versions created. */
     void ensureSecrets() throws IOException {
         if (!Files.exists(secretsFile())) {
-            write(secretsFile(), SecretGenerator.text(), OWNER_ONLY);
+            DurableFile.replace(
+                    secretsFile(), SecretGenerator.text().getBytes(StandardCharsets.UTF_8), PrivateFile.OWNER_ONLY);
         }
     }
 
@@ -379,20 +378,7 @@ public record ClusterDirectory(Path path) {
 
     /** Writes the file atomically. */
     static void write(Path file, Object value) throws IOException {
-        write(file, Json.pretty(value) + "\n", Set.of());
-    }
-
-    /** @param permissions the file's permissions from the start; empty for the defaults */
-    private static void write(Path name, String text, Set<PosixFilePermission> permissions) throws IOException {
-        // keep a symbolic link, and replace the file it points to
-        Path file = Files.exists(name) ? name.toRealPath() : name;
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(draft);
-        if (!permissions.isEmpty()) {
-            Files.createFile(draft, PosixFilePermissions.asFileAttribute(permissions));
-        }
-        Files.writeString(draft, text, StandardCharsets.UTF_8);
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFile.replace(file, (Json.pretty(value) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Where the JSON of a file is invalid, and why. */

@@ -4,14 +4,15 @@ import io.groupmembership.node.access.AccessControl.AccessDecision;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
 import io.groupmembership.protocol.SavedText;
+import io.groupmembership.protocol.files.DurableFile;
 import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -135,10 +136,7 @@ public final class PolicyFileAuthority implements AccessAuthority {
             if (Files.exists(lastGood) && Files.readString(lastGood).equals(good)) {
                 return;
             }
-            Path written = lastGood.resolveSibling(lastGood.getFileName() + ".new");
-            PrivateFile.replace(written);
-            Files.writeString(written, good);
-            Files.move(written, lastGood, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.replace(lastGood, good.getBytes(StandardCharsets.UTF_8), PrivateFile.OWNER_ONLY);
         } catch (IOException e) {
             LOG.warn("the policy can't be saved to {} for the next start: {}", lastGood, e.toString());
         }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.identity;
 
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ public final class RetainedData {
         try (Stream<Path> entries = Files.list(dataDirectory)) {
             for (Path entry : entries.toList()) {
                 String name = String.valueOf(entry.getFileName());
-                if (!name.equals(RESET_FILE) && !VolumeMetadata.IGNORED_FILES.contains(name)) {
+                if (!name.equals(RESET_FILE) && !VolumeMetadata.isIgnored(name)) {
                     move(entry, target.resolve(name));
                 }
             }

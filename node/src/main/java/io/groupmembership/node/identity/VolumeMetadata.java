@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.groupmembership.protocol.files.DurableFile;
 import io.groupmembership.protocol.files.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -35,12 +36,8 @@ public record VolumeMetadata(
     public static final String FILE_NAME = "volume.json";
     static final int FORMAT = 1;
 
-    /** Files that an empty volume may have: from the file system, an interrupted write, or a reset. */
-    static final Set<String> IGNORED_FILES = Set.of(
-            "lost+found",
-            DataDirectoryLock.FILE_NAME,
-            FILE_NAME + DurableFile.TEMPORARY_SUFFIX,
-            RetainedData.DIRECTORY);
+    private static final Set<String> IGNORED_FILES =
+            Set.of("lost+found", DataDirectoryLock.FILE_NAME, RetainedData.DIRECTORY);
 
     private static final Set<String> RESTORE_FILES = Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME);
 
@@ -113,11 +110,16 @@ public record VolumeMetadata(
                 null);
     }
 
+    /** Whether an empty volume may have this file: from the file system, an interrupted write, or a reset. */
+    static boolean isIgnored(String fileName) {
+        return IGNORED_FILES.contains(fileName) || DurableFile.isTemporary(fileName);
+    }
+
     private static void refuseLeftovers(Path dataDirectory, Set<String> expected) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(dataDirectory)) {
             for (Path entry : entries) {
                 String name = String.valueOf(entry.getFileName());
-                if (!IGNORED_FILES.contains(name) && !expected.contains(name)) {
+                if (!isIgnored(name) && !expected.contains(name)) {
                     throw new InvalidSetupException("the data directory " + dataDirectory + " has " + name + " but no "
                             + FILE_NAME + ": it is damaged or not a node's. Restore it, or empty it to start as a new"
                             + " peer");

@@ -1,10 +1,10 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +43,7 @@ final class CommittedIncarnationFile {
             return;
         }
         try {
-            Path temporary = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(temporary, Long.toString(incarnation).getBytes(StandardCharsets.US_ASCII));
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFile.replace(file, Long.toString(incarnation).getBytes(StandardCharsets.US_ASCII));
             written = incarnation;
         } catch (IOException e) {
             LOG.warn("{} can't be written: {}", file, e.toString());

@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.RetainedData;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.groupmembership.node.raft;
 
 import io.groupmembership.node.identity.ClusterFormation;
-import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.RecoveryRecord;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.storage.RaftVolume;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.groupmembership.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ class VolumeMetadataTest {
     void lostAndFoundAndTemporaryFilesDoNotCountAsData() throws IOException {
         Files.createDirectory(directory.resolve("lost+found"));
         Files.writeString(directory.resolve("volume.json.new"), "{");
+        DurableFile.createTemporary(directory.resolve(VolumeMetadata.FILE_NAME));
         assertThat(VolumeMetadata.open(directory, "demo-0").formed()).isEmpty();
     }
 

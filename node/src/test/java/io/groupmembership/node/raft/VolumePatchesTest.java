@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.protocol.files.DurableFile;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.kv.KvCondition;
@@ -58,6 +59,15 @@ class VolumePatchesTest {
         Files.move(volume.file("sm"), volume.file("sm").resolveSibling("sm.tmp20261229"));
 
         runAndAssertAllKeys();
+    }
+
+    @Test
+    void aStartDeletesTheTemporaryFileOfAnInterruptedWrite() throws Exception {
+        Path leftover = DurableFile.createTemporary(volume.file("raft\\.started"));
+
+        runAndAssertAllKeys();
+
+        assertThat(leftover).doesNotExist();
     }
 
     @Test

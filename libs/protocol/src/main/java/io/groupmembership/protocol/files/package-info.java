@@ -1,5 +1,5 @@
 /**
- * How the nodes and {@code gm} create data directories.
+ * How the nodes and {@code gm} create data directories, and write their files.
  *
  * <p>Internal: public only for the product's other modules.
  */

@@ -1,6 +1,6 @@
 package io.groupmembership.node.raft.ratis;
 
-import io.groupmembership.node.identity.DurableFile;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;

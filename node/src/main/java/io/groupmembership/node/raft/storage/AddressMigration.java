@@ -1,10 +1,10 @@
 package io.groupmembership.node.raft.storage;
 
-import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerAddresses;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft.storage;
 
-import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

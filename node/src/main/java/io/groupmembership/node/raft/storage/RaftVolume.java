@@ -1,12 +1,12 @@
 package io.groupmembership.node.raft.storage;
 
-import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -72,6 +72,7 @@ public final class RaftVolume {
                     + " does not exist, although the node had started before. Restore the data directory. "
                     + advice(identity.nodeId()));
         }
+        DurableFile.deleteLeftovers(identity.dataDirectory());
         if (!watermarkFile.exists()) {
             watermarkFile.create(last);
         }

@@ -3,7 +3,7 @@ package io.groupmembership.node.raft.storage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.SnapshotCodec;
 import io.groupmembership.membership.wire.CorruptDataException;
-import io.groupmembership.node.identity.DurableFile;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;

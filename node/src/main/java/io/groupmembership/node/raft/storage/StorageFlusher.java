@@ -1,6 +1,6 @@
 package io.groupmembership.node.raft.storage;
 
-import io.groupmembership.node.identity.DurableFile;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.groupmembership.node.raft.storage;
 
-import io.groupmembership.node.identity.DurableFile;
 import io.groupmembership.node.raft.storage.LogSegment.Flaw;
 import io.groupmembership.node.raft.storage.WatermarkFile.Watermark;
+import io.groupmembership.protocol.files.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
