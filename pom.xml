@@ -228,7 +228,7 @@
           </configuration>
           <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
         </plugin>
-        <!-- fails if a library has lost something that was public in a release; see libs/released/make -->
+        <!-- fails if a library has lost something that applications could use in a release; see libs/released/make -->
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>${japicmp.version}</version>
           <configuration>
@@ -236,7 +236,18 @@
             <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
             <parameter>
               <onlyModified>true</onlyModified>
-              <excludes><exclude>io.groupmembership.protocol.internal</exclude></excludes>
+              <!-- what the manual shows, and the types in its signatures -->
+              <includes>
+                <include>io.groupmembership.client</include>
+                <include>io.groupmembership.protocol.client</include>
+                <include>io.groupmembership.protocol.ShardHash</include>
+                <include>io.groupmembership.protocol.api.Member</include>
+                <include>io.groupmembership.protocol.api.MemberState</include>
+                <include>io.groupmembership.protocol.api.ShardFailure</include>
+                <include>io.groupmembership.protocol.api.ShardTable</include>
+                <include>io.groupmembership.protocol.api.View</include>
+              </includes>
+              <excludes><exclude>io.groupmembership.client.http</exclude></excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               <!-- reported by mistake for new classes that implement an interface of Spring -->

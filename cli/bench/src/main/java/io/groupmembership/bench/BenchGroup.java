@@ -29,10 +29,10 @@ import java.util.stream.Stream;
  * @param authHeaders the header line that identifies this caller, if there is one
  */
 record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders) {
-    static final Policy SLOW_HEARTBEATS = new Policy(60_000L, 10, Limits.MAX_MEMBERS);
+    static final Policy SLOW_HEARTBEATS = new Policy(60_000L, 10, Limits.MAX_MEMBERS, null, null, null, null);
 
     /** A policy with the default heartbeats, for measuring their cost. */
-    static final Policy DEFAULT_HEARTBEATS = new Policy(null, null, Limits.MAX_MEMBERS);
+    static final Policy DEFAULT_HEARTBEATS = new Policy(null, null, Limits.MAX_MEMBERS, null, null, null, null);
 
     /** The most ended members that nodes accept in one request. */
     private static final int MAX_EVIDENCE_BATCH = 1_000;
@@ -75,7 +75,7 @@ record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders
 
     private void sendEvidence(List<EvidenceRequest.Ended> ended, ApiClient client) {
         if (!ended.isEmpty()) {
-            EvidenceRequest evidence = new EvidenceRequest("gm-bench", List.copyOf(ended));
+            EvidenceRequest evidence = new EvidenceRequest("gm-bench", List.copyOf(ended), null);
             ApiErrors.requireSuccess(client.send(Request.write("POST", path() + "/evidence", Json.write(evidence))));
             ended.clear();
         }
@@ -107,6 +107,9 @@ record BenchGroup(String name, String heartbeatAddress, List<String> authHeaders
                 "udp",
                 heartbeatAddress,
                 UUID.randomUUID().toString(),
+                null,
+                null,
+                null,
                 null,
                 null,
                 null);

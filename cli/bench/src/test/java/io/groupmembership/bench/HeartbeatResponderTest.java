@@ -153,7 +153,7 @@ final class HeartbeatResponderTest {
                 incarnation,
                 1,
                 "node-1",
-                new JoinResponse.Lease(60_000, 10),
+                new JoinResponse.Lease(60_000, 10, null),
                 new JoinResponse.Heartbeat("udp", key.id(), key.base64()));
     }
 
@@ -163,7 +163,7 @@ final class HeartbeatResponderTest {
         for (int i = 0; i < joined; i++) {
             results.add(new BatchJoinResponse.Result(201, join(FIRST + i), null));
             results.add(new BatchJoinResponse.Result(
-                    409, null, new Problem(Problem.TYPE_PREFIX + "x", "x", 409, "no", null, 4L)));
+                    409, null, new Problem(Problem.TYPE_PREFIX + "x", "x", 409, "no", null, 4L, null)));
         }
         return Json.write(new BatchJoinResponse(results));
     }

@@ -56,7 +56,7 @@ public final class DrainCommand extends GroupCommand {
         Request amend = Request.write(
                 "POST",
                 ApiPath.member(namespace.namespace(), group, member),
-                Json.write(new AmendRequest(!undo, null, null, null, null, keep ? true : null)));
+                Json.write(new AmendRequest(!undo, null, null, null, null, keep ? true : null, null)));
         GroupClient groupClient = groupClient();
         byte[] body = groupClient.send(amend).body();
         if (waits) {

@@ -147,7 +147,9 @@ public final class PolicyCommand extends GroupCommand {
         boolean setsLease = interval != null || misses.isPresent() || endsOutlast;
         Long kept = setsLease ? null : now.outlastMillis();
         // the values that an outlast time has chosen go with it
-        Policy before = outlast != null || now.outlastMillis() != null ? new Policy(null, null, null) : now;
+        Policy before = outlast != null || now.outlastMillis() != null
+                ? new Policy(null, null, null, null, null, null, null)
+                : now;
         return new Policy(
                 interval == null ? before.intervalMillis() : Long.valueOf(interval.toMillis()),
                 misses.isPresent() ? misses.get() : before.misses(),

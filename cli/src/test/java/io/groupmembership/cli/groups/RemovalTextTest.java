@@ -123,7 +123,7 @@ final class RemovalTextTest {
     private static String text(
             String reason, @Nullable Long lastAckMillisAgo, List<Removal.Probe> probes, Map<String, Long> figures) {
         Removal removal =
-                new Removal("b", 9, 4, reason, "node-2", "node-1", AT, lastAckMillisAgo, probes, figures, null);
+                new Removal("b", 9, 4, reason, "node-2", "node-1", AT, lastAckMillisAgo, probes, figures, null, null);
         return String.join("\n", new RemovalText("default/g", removal).lines());
     }
 }

@@ -49,7 +49,7 @@ final class LocalClusterTest {
         for (ClusterFile.Node node : file.nodes()) {
             Path identity = data().resolve(node.nodeId()).resolve("identity.json");
             assertThat(Json.readFile(Files.readAllBytes(identity), VolumeIdentity.class))
-                    .isEqualTo(new VolumeIdentity(1, file.clusterId(), node.nodeId(), node.peerId()));
+                    .isEqualTo(new VolumeIdentity(1, file.clusterId(), node.nodeId(), node.peerId(), null));
             assertThat(node.peerId()).matches(node.nodeId() + "\\.[0-9a-f-]{36}");
         }
     }

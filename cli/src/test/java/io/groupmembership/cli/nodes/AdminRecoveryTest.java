@@ -49,6 +49,11 @@ final class AdminRecoveryTest {
                 List.of(),
                 "demo",
                 self,
+                null,
+                null,
+                null,
+                null,
+                null,
                 null);
     }
 

@@ -40,6 +40,11 @@ final class ChangeObserverTest {
                 List.of(),
                 "demo",
                 self,
+                null,
+                null,
+                null,
+                null,
+                null,
                 null);
         return CannedServer.json(200, new String(Json.write(state), StandardCharsets.UTF_8));
     }

@@ -71,7 +71,10 @@ class ChangePlanTest {
                 self,
                 null,
                 null,
-                settling);
+                settling,
+                null,
+                null,
+                null);
     }
 
     private ChangeStep next(Change change, String nodeId, String... peers) {

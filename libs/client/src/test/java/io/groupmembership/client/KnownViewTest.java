@@ -19,7 +19,7 @@ class KnownViewTest {
     }
 
     private static ViewChange change(long view, List<Member> joined, List<ViewChange.Left> left, List<Member> amended) {
-        return new ViewChange("default", "g", view, "b", joined, left, amended);
+        return new ViewChange("default", "g", view, "b", joined, left, amended, null);
     }
 
     @Test

@@ -261,6 +261,11 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                         List.of(),
                         "made-up",
                         new RaftState.Peer("node-1.0", "127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
                         null),
                 majority ? Optional.of("node-1") : Optional.empty(),
                 majority);

@@ -45,7 +45,7 @@ class NodeIdentityTest {
 
     @Test
     void aNodeKnowsItsAddressesFromTheClusterFile() throws IOException {
-        writeVolume(new VolumeIdentity(1, clusterId, "node-1", peerId));
+        writeVolume(new VolumeIdentity(1, clusterId, "node-1", peerId, null));
         assertThat(load().httpAddress(false)).isEqualTo("http://127.0.0.1:1");
         assertThat(load().httpAddress(true)).isEqualTo("https://127.0.0.1:1");
         assertThat(load().udpAddress()).isEqualTo("127.0.0.1:4");
@@ -62,7 +62,7 @@ class NodeIdentityTest {
 
     @Test
     void aVolumeOfAnotherClusterIsRefused() throws IOException {
-        writeVolume(new VolumeIdentity(1, UUID.randomUUID().toString(), "node-1", peerId));
+        writeVolume(new VolumeIdentity(1, UUID.randomUUID().toString(), "node-1", peerId, null));
         assertThatThrownBy(this::load)
                 .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("belongs to cluster")
@@ -71,7 +71,7 @@ class NodeIdentityTest {
 
     @Test
     void aVolumeOfAnotherPeerIsRefused() throws IOException {
-        writeVolume(new VolumeIdentity(1, clusterId, "node-1", "node-1." + UUID.randomUUID()));
+        writeVolume(new VolumeIdentity(1, clusterId, "node-1", "node-1." + UUID.randomUUID(), null));
         assertThatThrownBy(this::load)
                 .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("own data directory");
@@ -79,7 +79,7 @@ class NodeIdentityTest {
 
     @Test
     void aVolumeOfALaterFormatIsRefused() throws IOException {
-        writeVolume(new VolumeIdentity(2, clusterId, "node-1", peerId));
+        writeVolume(new VolumeIdentity(2, clusterId, "node-1", peerId, null));
         assertThatThrownBy(this::load).isInstanceOf(InvalidSetupException.class).hasMessageContaining("format 2");
     }
 

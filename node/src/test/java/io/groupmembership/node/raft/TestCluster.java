@@ -96,7 +96,7 @@ public final class TestCluster implements AutoCloseable {
             Files.createDirectories(directory.resolve(node.nodeId()));
             Files.write(
                     directory.resolve(node.nodeId()).resolve(VolumeIdentity.FILE_NAME),
-                    json.writeValueAsBytes(new VolumeIdentity(1, clusterId, node.nodeId(), node.peerId())));
+                    json.writeValueAsBytes(new VolumeIdentity(1, clusterId, node.nodeId(), node.peerId(), null)));
         }
     }
 

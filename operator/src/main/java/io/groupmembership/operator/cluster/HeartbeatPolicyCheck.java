@@ -23,7 +23,8 @@ final class HeartbeatPolicyCheck {
             return new ClusterStep.Done();
         }
         Heartbeat heartbeat = cluster.getSpec().heartbeatOrDefault();
-        Policy policy = new Policy(heartbeat.intervalMillisOrDefault(), heartbeat.missesOrDefault(), null);
+        Policy policy = new Policy(
+                heartbeat.intervalMillisOrDefault(), heartbeat.missesOrDefault(), null, null, null, null, null);
         try {
             return new NodeAdminClient(snapshot.http())
                     .checkPolicy(StepExecutor.leaderAddress(snapshot), policy)

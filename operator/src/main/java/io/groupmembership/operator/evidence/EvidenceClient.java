@@ -61,7 +61,7 @@ final class EvidenceClient {
         List<EvidenceRequest.Ended> members = new ArrayList<>();
         ended.forEach(one ->
                 members.add(new EvidenceRequest.Ended(one.memberId(), one.incarnation(), one.failed(), one.detail())));
-        byte[] body = JSON.writeValueAsBytes(new EvidenceRequest(ApiGroup.OPERATOR, members));
+        byte[] body = JSON.writeValueAsBytes(new EvidenceRequest(ApiGroup.OPERATOR, members, null));
         return node.send(request(group, path, body), EvidenceClient::removed);
     }
 

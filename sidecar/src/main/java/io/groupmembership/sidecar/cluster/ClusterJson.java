@@ -148,10 +148,11 @@ public final class ClusterJson {
                     status,
                     fields.text("detail").orElse(detail),
                     fields.text("field").orElse(null),
-                    fields.number("incarnation").orElse(null));
+                    fields.number("incarnation").orElse(null),
+                    null);
         } catch (IOException e) {
             // a proxy between agent and node may have answered in another format: use the status
-            return new Problem(type, title, status, detail, null, null);
+            return new Problem(type, title, status, detail, null, null, null);
         }
     }
 

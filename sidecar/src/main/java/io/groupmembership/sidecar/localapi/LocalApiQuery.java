@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.api.ShardFailure;
-import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.protocol.clock.BootClock;
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.ShardJson;
 import io.groupmembership.sidecar.localapi.LocalApiQuery.InvalidException;
 import io.groupmembership.sidecar.member.LockedAgentState;
+import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import java.io.IOException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;
 import java.io.IOException;
 import java.time.Duration;

@@ -37,12 +37,13 @@ class ClusterJsonTest {
 
     @Test
     void aJoinHasEveryFieldThatIsSet() {
-        assertThat(ClusterJson.joinRequest(
-                        new JoinRequest("a", "h:1", "http", "h:2/up", "u-u", 17L, Map.of("zone", "eu-1"), true)))
+        assertThat(ClusterJson.joinRequest(new JoinRequest(
+                        "a", "h:1", "http", "h:2/up", "u-u", 17L, Map.of("zone", "eu-1"), true, null, null, null)))
                 .isEqualTo(
                         "{\"memberId\":\"a\",\"address\":\"h:1\",\"heartbeat\":\"http\",\"heartbeatAddress\":\"h:2/up\","
                                 + "\"instance\":\"u-u\",\"replaces\":17,\"metadata\":{\"zone\":\"eu-1\"},\"keep\":true}");
-        assertThat(ClusterJson.joinRequest(new JoinRequest("a", "h:1", null, null, null, null, null, null)))
+        assertThat(ClusterJson.joinRequest(
+                        new JoinRequest("a", "h:1", null, null, null, null, null, null, null, null, null)))
                 .isEqualTo("{\"memberId\":\"a\",\"address\":\"h:1\"}");
     }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
@@ -14,6 +12,8 @@ import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
 import io.groupmembership.sidecar.rules.membership.WatchStage;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -66,7 +66,7 @@ public final class AgentStateDriver {
                 incarnation,
                 view,
                 "node-1",
-                new JoinResponse.Lease(5_000, 3),
+                new JoinResponse.Lease(5_000, 3, null),
                 new JoinResponse.Heartbeat("tcp", null, null));
         boolean joined = false;
         for (var action = agent.lifecycle().next();

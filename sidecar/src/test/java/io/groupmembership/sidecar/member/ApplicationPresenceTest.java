@@ -3,8 +3,8 @@ package io.groupmembership.sidecar.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.ManualClock;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.ShardFailure;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.protocol.lease.StopSignal;
@@ -19,6 +18,7 @@ import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.LeaveStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.output.ExitCode;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
 import io.groupmembership.sidecar.rules.settings.StopMethod;
 import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import java.time.Duration;
@@ -116,7 +116,7 @@ class CommandControllerTest {
 
     private void list(long position, Grant... kept) {
         boolean _ = state.apply(agent -> agent.shards()
-                .onList(17, new ShardList(position, 4, PerShardController.MAX_SHARDS, List.of(kept), List.of())));
+                .onList(17, new ShardList(position, 4, PerShardController.MAX_SHARDS, List.of(kept), List.of(), null)));
         settle();
     }
 
@@ -299,7 +299,7 @@ class CommandControllerTest {
         AgentStateDriver.confirmed(state, 17, clock.nanos() + LEASE.toNanos(), DatagramPath.UDP);
         state.update(agent -> {
             Optional<CommandController.Instruction> first = agent.commands().next();
-            boolean _ = agent.shards().onList(17, new ShardList(1, 4, 256, List.of(new Grant(0, 40)), List.of()));
+            boolean _ = agent.shards().onList(17, new ShardList(1, 4, 256, List.of(new Grant(0, 40)), List.of(), null));
             ((CommandController.Instruction.Start)
                             first.or(agent.commands()::next).orElseThrow())
                     .run()

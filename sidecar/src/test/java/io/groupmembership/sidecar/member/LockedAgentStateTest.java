@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.lease.LocalMember;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
 import io.groupmembership.sidecar.rules.membership.GroupEvent;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -70,23 +70,43 @@ final class StubServer implements AutoCloseable {
             return new KeyVersion("default", "greeting", 1);
         }
         if (path.endsWith("/policy")) {
-            return new Policy(5_000L, 3, 100_000);
+            return new Policy(5_000L, 3, 100_000, null, null, null, null);
         }
         if (path.contains("/removals/")) {
             List<Removal.Probe> probes =
                     List.of(new Removal.Probe("node-1", "udp", "no answer to 3 pings, 900 ms ago"));
             return new Removal(
-                    "a", 17, 4, "crashed", "node-1", "node-1", NOW, 15_000L, probes, Map.of("membersSilent", 1L), null);
+                    "a",
+                    17,
+                    4,
+                    "crashed",
+                    "node-1",
+                    "node-1",
+                    NOW,
+                    15_000L,
+                    probes,
+                    Map.of("membersSilent", 1L),
+                    null,
+                    null);
         }
         if (path.endsWith("/v1/groups")) {
-            return new Groups(List.of(new Groups.Group("default", "demo", 3, 1, "a", NOW)));
+            return new Groups(List.of(new Groups.Group("default", "demo", 3, 1, "a", NOW, null)));
         }
         if (path.endsWith("/v1/nodes")) {
             return new Nodes(
                     "node-1",
                     1,
                     List.of(new Nodes.Node(
-                            "node-1", "http://127.0.0.1:7701", "127.0.0.1:7731", "0123", "leader", true, 1)));
+                            "node-1",
+                            "http://127.0.0.1:7701",
+                            "127.0.0.1:7731",
+                            "0123",
+                            "leader",
+                            true,
+                            1,
+                            null,
+                            null)),
+                    null);
         }
         if (path.startsWith("/v1/nodes/")) {
             return new MonitoredMembers(
@@ -99,13 +119,21 @@ final class StubServer implements AutoCloseable {
     }
 
     private static Problem problem() {
-        return new Problem(Problem.TYPE_PREFIX + "not-found", "not found", 404, "there is no such group", null, null);
+        return new Problem(
+                Problem.TYPE_PREFIX + "not-found", "not found", 404, "there is no such group", null, null, null);
     }
 
     private static byte[] events() {
         View view = new View("default", "demo", 3, "a", List.of(MEMBER));
         ViewChange change = new ViewChange(
-                "default", "demo", 4, "a", List.of(MEMBER), List.of(new ViewChange.Left("b", 9, "crashed")), null);
+                "default",
+                "demo",
+                4,
+                "a",
+                List.of(MEMBER),
+                List.of(new ViewChange.Left("b", 9, "crashed")),
+                null,
+                null);
         String snapshot = new String(Json.write(view), StandardCharsets.UTF_8);
         String next = new String(Json.write(change), StandardCharsets.UTF_8);
         return ("id: 3\nevent: snapshot\ndata: " + snapshot + "\n\nid: 4\nevent: view\ndata: " + next + "\n\n")

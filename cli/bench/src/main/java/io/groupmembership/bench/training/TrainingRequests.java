@@ -65,7 +65,7 @@ final class TrainingRequests {
     void toNode(int rounds) throws IOException {
         URI node = cluster.url(nodeId);
         // many misses, because the nodes refuse a short lease
-        Policy policy = new Policy(HEARTBEAT_INTERVAL.toMillis(), 10, 1_000);
+        Policy policy = new Policy(HEARTBEAT_INTERVAL.toMillis(), 10, 1_000, null, null, null, null);
         send(node, Request.write("PUT", ApiPath.policy(NAMESPACE, GROUP), Json.write(policy)));
         HttpURLConnection watch =
                 watch(node, Request.get(ApiPath.group(NAMESPACE, GROUP)).query("watch", "true"));
@@ -168,6 +168,9 @@ final class TrainingRequests {
                 UUID.randomUUID().toString(),
                 null,
                 Map.of("zone", "a"),
+                null,
+                null,
+                null,
                 null);
     }
 }

@@ -24,32 +24,4 @@ public record AmendRequest(
         @Nullable Map<String, @Nullable String> metadata,
         @Nullable Long token,
         @Nullable Boolean keep,
-        @Nullable Long failedToken) {
-    public AmendRequest(
-            @Nullable Boolean drained,
-            @Nullable Boolean ready,
-            @Nullable Boolean lead,
-            @Nullable Map<String, @Nullable String> metadata,
-            @Nullable Long token,
-            @Nullable Boolean keep) {
-        this(drained, ready, lead, metadata, token, keep, null);
-    }
-
-    public AmendRequest(
-            @Nullable Boolean drained,
-            @Nullable Boolean ready,
-            @Nullable Boolean lead,
-            @Nullable Map<String, @Nullable String> metadata,
-            @Nullable Long token) {
-        this(drained, ready, lead, metadata, token, null);
-    }
-
-    /** Without a token. */
-    public AmendRequest(
-            @Nullable Boolean drained,
-            @Nullable Boolean ready,
-            @Nullable Boolean lead,
-            @Nullable Map<String, @Nullable String> metadata) {
-        this(drained, ready, lead, metadata, null);
-    }
-}
+        @Nullable Long failedToken) {}

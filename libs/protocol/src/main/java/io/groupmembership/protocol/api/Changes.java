@@ -30,18 +30,5 @@ public record Changes(String now, List<Change> changes) {
             int joined,
             Map<String, Integer> left,
             List<String> members,
-            @Nullable String summary) {
-        /** Without a summary. */
-        public Change(
-                String namespace,
-                String group,
-                long view,
-                @Nullable String at,
-                @Nullable String leader,
-                int joined,
-                Map<String, Integer> left,
-                List<String> members) {
-            this(namespace, group, view, at, leader, joined, left, members, null);
-        }
-    }
+            @Nullable String summary) {}
 }

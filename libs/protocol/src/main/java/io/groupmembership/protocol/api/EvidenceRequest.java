@@ -14,9 +14,6 @@ public record EvidenceRequest(
         @Nullable String by,
         @Nullable List<@Nullable Ended> members,
         @Nullable Boolean byPerson) {
-    public EvidenceRequest(@Nullable String by, @Nullable List<@Nullable Ended> members) {
-        this(by, members, null);
-    }
 
     /**
      * A member whose process has ended, as its kubelet reported.

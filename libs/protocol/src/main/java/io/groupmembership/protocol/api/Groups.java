@@ -17,11 +17,5 @@ public record Groups(List<Group> groups) {
             int members,
             @Nullable String leader,
             String changedAt,
-            @Nullable ShardTable shards) {
-        /** Without shards. */
-        public Group(
-                String namespace, String group, long view, int members, @Nullable String leader, String changedAt) {
-            this(namespace, group, view, members, leader, changedAt, null);
-        }
-    }
+            @Nullable ShardTable shards) {}
 }

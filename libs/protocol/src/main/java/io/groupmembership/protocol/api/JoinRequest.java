@@ -33,32 +33,4 @@ public record JoinRequest(
         @Nullable Boolean keep,
         @Nullable Boolean ready,
         @Nullable Boolean standby,
-        @Nullable Boolean fit) {
-    /** For a member without a standby check. */
-    public JoinRequest(
-            @Nullable String memberId,
-            @Nullable String address,
-            @Nullable String heartbeat,
-            @Nullable String heartbeatAddress,
-            @Nullable String instance,
-            @Nullable Long replaces,
-            @Nullable Map<String, @Nullable String> metadata,
-            @Nullable Boolean keep,
-            @Nullable Boolean ready,
-            @Nullable Boolean standby) {
-        this(memberId, address, heartbeat, heartbeatAddress, instance, replaces, metadata, keep, ready, standby, null);
-    }
-
-    /** For a member that is ready at once. */
-    public JoinRequest(
-            @Nullable String memberId,
-            @Nullable String address,
-            @Nullable String heartbeat,
-            @Nullable String heartbeatAddress,
-            @Nullable String instance,
-            @Nullable Long replaces,
-            @Nullable Map<String, @Nullable String> metadata,
-            @Nullable Boolean keep) {
-        this(memberId, address, heartbeat, heartbeatAddress, instance, replaces, metadata, keep, null, null);
-    }
-}
+        @Nullable Boolean fit) {}

@@ -25,11 +25,7 @@ public record JoinResponse(
      * @param outlasts true if the lease is long in order to outlast outages of the nodes; otherwise absent
      */
     public record Lease(
-            long intervalMillis, int misses, @Nullable Boolean outlasts) {
-        public Lease(long intervalMillis, int misses) {
-            this(intervalMillis, misses, null);
-        }
-    }
+            long intervalMillis, int misses, @Nullable Boolean outlasts) {}
 
     /**
      * The heartbeat settings of the member.

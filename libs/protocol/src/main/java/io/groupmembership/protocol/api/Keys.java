@@ -28,9 +28,6 @@ public record Keys(String namespace, List<Key> keys, boolean more) {
             int bytes,
             @Nullable String value,
             @Nullable String valueBase64) {
-        public Key(String key, long version, int bytes) {
-            this(key, version, bytes, null, null);
-        }
 
         public static Key withValue(String key, long version, byte[] value) {
             String text = text(value);

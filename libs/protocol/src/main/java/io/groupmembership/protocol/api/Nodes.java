@@ -14,10 +14,6 @@ public record Nodes(
         long term,
         List<Node> nodes,
         @Nullable Integer formatLevel) {
-    /** Without a format level. */
-    public Nodes(@Nullable String leader, long term, List<Node> nodes) {
-        this(leader, term, nodes, null);
-    }
 
     /**
      * @param address the base URL of the HTTP API
@@ -38,10 +34,5 @@ public record Nodes(
             boolean live,
             int members,
             @Nullable Integer knownFormatLevel,
-            @Nullable Integer maxFormatLevel) {
-        /** Without format levels. */
-        public Node(String nodeId, String address, String udp, String hashKey, String role, boolean live, int members) {
-            this(nodeId, address, udp, hashKey, role, live, members, null, null);
-        }
-    }
+            @Nullable Integer maxFormatLevel) {}
 }

@@ -23,17 +23,4 @@ public record Policy(
         @Nullable Integer seats,
         @Nullable String warning,
         @Nullable Boolean preempt,
-        @Nullable Long outlastMillis) {
-    public Policy(
-            @Nullable Long intervalMillis,
-            @Nullable Integer misses,
-            @Nullable Integer maxMembers,
-            @Nullable Integer seats,
-            @Nullable String warning) {
-        this(intervalMillis, misses, maxMembers, seats, warning, null, null);
-    }
-
-    public Policy(@Nullable Long intervalMillis, @Nullable Integer misses, @Nullable Integer maxMembers) {
-        this(intervalMillis, misses, maxMembers, null, null);
-    }
-}
+        @Nullable Long outlastMillis) {}

@@ -23,11 +23,6 @@ public record Problem(
     /** The prefix of all types. */
     public static final String TYPE_PREFIX = "urn:groupmembership:problem:";
 
-    public Problem(
-            String type, String title, int status, String detail, @Nullable String field, @Nullable Long incarnation) {
-        this(type, title, status, detail, field, incarnation, null);
-    }
-
     public Problem withRequestId(String id) {
         return new Problem(type, title, status, detail, field, incarnation, id);
     }

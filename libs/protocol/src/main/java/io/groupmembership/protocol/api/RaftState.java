@@ -55,140 +55,6 @@ public record RaftState(
         silentPeers = silentPeers == null ? List.of() : silentPeers;
     }
 
-    /** Without limits, awaited peers and warnings. */
-    public RaftState(
-            String clusterId,
-            long recoveryEpoch,
-            String nodeId,
-            String peerId,
-            String role,
-            long term,
-            @Nullable String leader,
-            long commitIndex,
-            long appliedIndex,
-            long snapshotIndex,
-            long lastLogTerm,
-            long lastLogIndex,
-            List<Peer> peers,
-            List<Peer> oldPeers,
-            List<String> silentPeers,
-            @Nullable String clusterName,
-            @Nullable Peer self,
-            @Nullable Contents contents,
-            @Nullable Stall stall,
-            @Nullable List<String> settlingNodes) {
-        this(
-                clusterId,
-                recoveryEpoch,
-                nodeId,
-                peerId,
-                role,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                snapshotIndex,
-                lastLogTerm,
-                lastLogIndex,
-                peers,
-                oldPeers,
-                silentPeers,
-                clusterName,
-                self,
-                contents,
-                stall,
-                settlingNodes,
-                null,
-                null,
-                null);
-    }
-
-    /** Without settling nodes. */
-    public RaftState(
-            String clusterId,
-            long recoveryEpoch,
-            String nodeId,
-            String peerId,
-            String role,
-            long term,
-            @Nullable String leader,
-            long commitIndex,
-            long appliedIndex,
-            long snapshotIndex,
-            long lastLogTerm,
-            long lastLogIndex,
-            List<Peer> peers,
-            List<Peer> oldPeers,
-            List<String> silentPeers,
-            @Nullable String clusterName,
-            @Nullable Peer self,
-            @Nullable Contents contents,
-            @Nullable Stall stall) {
-        this(
-                clusterId,
-                recoveryEpoch,
-                nodeId,
-                peerId,
-                role,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                snapshotIndex,
-                lastLogTerm,
-                lastLogIndex,
-                peers,
-                oldPeers,
-                silentPeers,
-                clusterName,
-                self,
-                contents,
-                stall,
-                null);
-    }
-
-    /** Without a stall. */
-    public RaftState(
-            String clusterId,
-            long recoveryEpoch,
-            String nodeId,
-            String peerId,
-            String role,
-            long term,
-            @Nullable String leader,
-            long commitIndex,
-            long appliedIndex,
-            long snapshotIndex,
-            long lastLogTerm,
-            long lastLogIndex,
-            List<Peer> peers,
-            List<Peer> oldPeers,
-            List<String> silentPeers,
-            @Nullable String clusterName,
-            @Nullable Peer self,
-            @Nullable Contents contents) {
-        this(
-                clusterId,
-                recoveryEpoch,
-                nodeId,
-                peerId,
-                role,
-                term,
-                leader,
-                commitIndex,
-                appliedIndex,
-                snapshotIndex,
-                lastLogTerm,
-                lastLogIndex,
-                peers,
-                oldPeers,
-                silentPeers,
-                clusterName,
-                self,
-                contents,
-                null);
-    }
-
     /**
      * The nodes that must settle before this one can go without fencing members that have three seats. Silent peers don't
      * count, because they may never return.
@@ -221,6 +87,11 @@ public record RaftState(
                 List.of(),
                 clusterName,
                 self,
+                null,
+                null,
+                null,
+                null,
+                null,
                 null);
     }
 

@@ -31,33 +31,6 @@ public record Removal(
         Map<String, Long> monitorHealth,
         @Nullable Boolean kept,
         @Nullable CommandResult command) {
-    /** The constructor of earlier releases. */
-    public Removal(
-            String memberId,
-            long incarnation,
-            long view,
-            String reason,
-            String monitor,
-            String committedBy,
-            String removedAt,
-            @Nullable Long lastAckMillisAgo,
-            List<Probe> probes,
-            Map<String, Long> monitorHealth,
-            @Nullable Boolean kept) {
-        this(
-                memberId,
-                incarnation,
-                view,
-                reason,
-                monitor,
-                committedBy,
-                removedAt,
-                lastAckMillisAgo,
-                probes,
-                monitorHealth,
-                kept,
-                null);
-    }
 
     /** One attempt to reach the member: the node, the path, and the result. */
     public record Probe(String by, String path, String result) {}

@@ -23,18 +23,5 @@ public record Removals(List<Removed> removals) {
             String reason,
             String removedAt,
             String why,
-            @Nullable CommandResult command) {
-        /** The constructor of earlier releases. */
-        public Removed(
-                String namespace,
-                String group,
-                String memberId,
-                long incarnation,
-                long view,
-                String reason,
-                String removedAt,
-                String why) {
-            this(namespace, group, memberId, incarnation, view, reason, removedAt, why, null);
-        }
-    }
+            @Nullable CommandResult command) {}
 }

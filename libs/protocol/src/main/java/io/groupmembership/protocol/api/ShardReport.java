@@ -14,9 +14,6 @@ public record ShardReport(
         @Nullable Integer capacity,
         @Nullable List<@Nullable Released> released,
         @Nullable List<@Nullable FailedShard> failures) {
-    public ShardReport(@Nullable Integer capacity, @Nullable List<@Nullable Released> released) {
-        this(capacity, released, null);
-    }
 
     /** A {@link ShardFailure} that has not been validated. */
     public record FailedShard(

@@ -19,17 +19,6 @@ public record ViewChange(
         List<Left> left,
         @Nullable List<Member> amended,
         @Nullable String summary) {
-    /** Without a summary. */
-    public ViewChange(
-            String namespace,
-            String group,
-            long view,
-            @Nullable String leader,
-            List<Member> joined,
-            List<Left> left,
-            @Nullable List<Member> amended) {
-        this(namespace, group, view, leader, joined, left, amended, null);
-    }
 
     /** A membership that has ended. The reason is left, crashed, evicted or replaced. */
     public record Left(String memberId, long incarnation, String reason) {}

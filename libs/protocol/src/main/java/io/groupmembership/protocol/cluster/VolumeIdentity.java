@@ -31,11 +31,6 @@ public record VolumeIdentity(
     /** The directory of Ratis, with the log and the snapshots. */
     public static final String STORAGE_NAME = "raft";
 
-    /** The identity of a node that starts empty. */
-    public VolumeIdentity(int format, String clusterId, String nodeId, String peerId) {
-        this(format, clusterId, nodeId, peerId, null);
-    }
-
     /**
      * What a cluster starts from: the same on all founding nodes, so that they create the same state.
      *

@@ -50,39 +50,6 @@ public record OwnState(
     /** The {@link #fingerprint} of an idle member after its removal. It is even, so it matches no state. */
     public static final long REMOVED = 2;
 
-    /** Creates the state for a member that is not known to be idle. */
-    public OwnState(
-            long view,
-            long incarnation,
-            @Nullable String reason,
-            boolean leads,
-            boolean drained,
-            boolean ready,
-            long leadOrder,
-            boolean yields,
-            boolean boundToRun,
-            boolean outlasts,
-            boolean revoked,
-            @Nullable Boolean wasDrained,
-            @Nullable ShardList shards) {
-        this(
-                view,
-                incarnation,
-                reason,
-                leads,
-                drained,
-                ready,
-                leadOrder,
-                yields,
-                boundToRun,
-                outlasts,
-                revoked,
-                wasDrained,
-                shards,
-                false,
-                false);
-    }
-
     /**
      * The state of an idle member as one number, which its pings carry. It is the same on every node, and is no hash:
      * two states never share one. The order of the bits is part of the heartbeat protocol.
@@ -98,6 +65,20 @@ public record OwnState(
     /** Returns the state for an incarnation that is not in the view. */
     public static OwnState absent(long view, long successor, @Nullable String reason, @Nullable Boolean wasDrained) {
         return new OwnState(
-                view, successor, reason, false, false, false, 0, false, false, false, false, wasDrained, null);
+                view,
+                successor,
+                reason,
+                false,
+                false,
+                false,
+                0,
+                false,
+                false,
+                false,
+                false,
+                wasDrained,
+                null,
+                false,
+                false);
     }
 }

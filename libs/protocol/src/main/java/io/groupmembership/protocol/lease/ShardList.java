@@ -20,9 +20,5 @@ public record ShardList(
         List<Grant> kept,
         List<Grant> recalled,
         @Nullable List<ShardFailure> failures) {
-    public static final ShardList NONE = new ShardList(-1, 0, 0, List.of(), List.of());
-
-    public ShardList(long position, int count, int capacity, List<Grant> kept, List<Grant> recalled) {
-        this(position, count, capacity, kept, recalled, null);
-    }
+    public static final ShardList NONE = new ShardList(-1, 0, 0, List.of(), List.of(), null);
 }

@@ -2,7 +2,7 @@
  * The rules for leases. Time is an argument, in nanoseconds of a clock that includes suspension and is never adjusted.
  *
  * <p>The comments use these symbols: L is the duration of a member's lease, A that of a node's lease, and d the bound
- * on clock drift. A <em>reader</em> is a client of the agent that asks whether its member leads, or which shards it owns.
+ * on clock drift.
  *
  * <p>Internal: public only for the product's other modules.
  */

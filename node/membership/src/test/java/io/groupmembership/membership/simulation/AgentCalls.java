@@ -8,7 +8,6 @@ import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
-import io.groupmembership.protocol.lease.Candidacy.Step;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
@@ -19,6 +18,7 @@ import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LeaveStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;
 import java.time.Duration;
 import java.util.List;
@@ -340,7 +340,8 @@ final class AgentCalls {
                 status,
                 "status " + status,
                 null,
-                living);
+                living,
+                null);
         return joining.onRefused("a node", status, Optional.of(Duration.ofSeconds(1)), problem, List.of());
     }
 

@@ -1,8 +1,8 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import java.util.Objects;
 import java.util.OptionalLong;

@@ -2,13 +2,13 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.CommandDeadline;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.output.AgentLog;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.CommandDeadline;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import java.util.List;
 import java.util.Optional;

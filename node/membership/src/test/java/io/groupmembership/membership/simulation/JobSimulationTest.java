@@ -3,10 +3,10 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.api.ShardFailure;
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Ownership;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.sidecar.rules.context.AgentContext;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Ownership;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import io.groupmembership.sidecar.rules.reader.JobLocks;
 import java.util.List;
 import java.util.Set;

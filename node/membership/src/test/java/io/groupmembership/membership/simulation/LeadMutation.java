@@ -1,11 +1,11 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.detection.LastChangeIndex;
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Candidacy.Goodbye;
-import io.groupmembership.protocol.lease.Candidacy.Step;
-import io.groupmembership.protocol.lease.Promises;
-import io.groupmembership.protocol.lease.StreamLag;
+import io.groupmembership.sidecar.rules.membership.StreamLag;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Goodbye;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

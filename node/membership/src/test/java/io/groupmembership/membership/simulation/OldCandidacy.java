@@ -1,8 +1,8 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Candidacy.Step;
-import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import java.util.OptionalLong;
 
 /**

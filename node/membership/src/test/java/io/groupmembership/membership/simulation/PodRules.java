@@ -5,7 +5,7 @@ import io.groupmembership.membership.pod.ObservedPod;
 import io.groupmembership.membership.pod.PodJoinDecision;
 import io.groupmembership.membership.pod.PodLeaveDecision;
 import io.groupmembership.membership.pod.PodRunRules.RunStatus;
-import io.groupmembership.protocol.lease.Lending;
+import io.groupmembership.sidecar.rules.promise.Lending;
 
 /** The rules that bind a membership to one run of an application: those of production, and each of them broken. */
 class PodRules {

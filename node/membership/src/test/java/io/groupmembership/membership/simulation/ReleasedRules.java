@@ -1,13 +1,13 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.protocol.lease.Ownership;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.lease.ApplicationLease;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Ownership;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import java.util.List;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.protocol.lease.Ownership;
+import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.membership.state.MembershipState;
-import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

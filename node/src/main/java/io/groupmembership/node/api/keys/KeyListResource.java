@@ -113,7 +113,7 @@ public class KeyListResource {
             keys.add(
                     values
                             ? Keys.Key.withValue(key, entry.version(), entry.value())
-                            : new Keys.Key(key, entry.version(), entry.value().length));
+                            : new Keys.Key(key, entry.version(), entry.value().length, null, null));
         }
         return new Keys(namespace, keys, keys.size() < found.size());
     }

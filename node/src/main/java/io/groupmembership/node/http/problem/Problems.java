@@ -192,6 +192,7 @@ public final class Problems {
 
     private static Problem problem(
             int status, String code, String detail, @Nullable String field, @Nullable Long incarnation) {
-        return new Problem(Problem.TYPE_PREFIX + code, code.replace('-', ' '), status, detail, field, incarnation);
+        return new Problem(
+                Problem.TYPE_PREFIX + code, code.replace('-', ' '), status, detail, field, incarnation, null);
     }
 }

@@ -55,31 +55,47 @@ class JoinValidationTest {
                 new Case("broken IPv6", join("a", "[::zz]:7000"), "address"),
                 new Case("any address", join("a", "[::]:7000"), "address"),
                 new Case("long address", join("a", "h".repeat(600) + ":1"), "address"),
-                new Case("mode ftp", new JoinRequest("a", "h:1", "ftp", null, null, null, null, null), "heartbeat"),
-                new Case("mode UDP", new JoinRequest("a", "h:1", "UDP", null, INSTANCE, null, null, null), "heartbeat"),
+                new Case(
+                        "mode ftp",
+                        new JoinRequest("a", "h:1", "ftp", null, null, null, null, null, null, null, null),
+                        "heartbeat"),
+                new Case(
+                        "mode UDP",
+                        new JoinRequest("a", "h:1", "UDP", null, INSTANCE, null, null, null, null, null, null),
+                        "heartbeat"),
                 new Case(
                         "udp without instance",
-                        new JoinRequest("a", "h:1", "udp", null, null, null, null, null),
+                        new JoinRequest("a", "h:1", "udp", null, null, null, null, null, null, null, null),
                         "instance"),
                 new Case(
                         "path for tcp",
-                        new JoinRequest("a", "h:1", "tcp", "h:1/health", null, null, null, null),
+                        new JoinRequest("a", "h:1", "tcp", "h:1/health", null, null, null, null, null, null, null),
                         "heartbeatAddress"),
                 new Case(
                         "space in path",
-                        new JoinRequest("a", "h:1", "http", "h:1/a b", null, null, null, null),
+                        new JoinRequest("a", "h:1", "http", "h:1/a b", null, null, null, null, null, null, null),
                         "heartbeatAddress"),
                 new Case(
                         "line break in path",
-                        new JoinRequest("a", "h:1", "http", "h:1/a\r\nHost: b", null, null, null, null),
+                        new JoinRequest(
+                                "a", "h:1", "http", "h:1/a\r\nHost: b", null, null, null, null, null, null, null),
                         "heartbeatAddress"),
-                new Case("no UUID", new JoinRequest("a", "h:1", null, null, "me", null, null, null), "instance"),
+                new Case(
+                        "no UUID",
+                        new JoinRequest("a", "h:1", null, null, "me", null, null, null, null, null, null),
+                        "instance"),
                 new Case(
                         "short UUID",
-                        new JoinRequest("a", "h:1", null, null, "1-1-1-1-1", null, null, null),
+                        new JoinRequest("a", "h:1", null, null, "1-1-1-1-1", null, null, null, null, null, null),
                         "instance"),
-                new Case("replaces 0", new JoinRequest("a", "h:1", null, null, null, 0L, null, null), "replaces"),
-                new Case("replaces -5", new JoinRequest("a", "h:1", null, null, null, -5L, null, null), "replaces"),
+                new Case(
+                        "replaces 0",
+                        new JoinRequest("a", "h:1", null, null, null, 0L, null, null, null, null, null),
+                        "replaces"),
+                new Case(
+                        "replaces -5",
+                        new JoinRequest("a", "h:1", null, null, null, -5L, null, null, null, null, null),
+                        "replaces"),
                 new Case("5 KiB of metadata", withMetadata(Map.of("k", "x".repeat(5 * 1024))), "metadata"),
                 new Case("4 KiB of two-byte letters", withMetadata(Map.of("k", "é".repeat(2_048))), "metadata"),
                 new Case("too many entries", withMetadata(entries(Limits.METADATA_ENTRIES + 1)), "metadata"),
@@ -115,7 +131,17 @@ class JoinValidationTest {
     @Test
     void aHeartbeatAddressForHttpMayHaveAPath() {
         Joiner joiner = JoinValidation.joiner(new JoinRequest(
-                "a", "[2001:db8::1]:7000", "http", "[2001:db8::1]:7001/health?deep=1", null, null, null, null));
+                "a",
+                "[2001:db8::1]:7000",
+                "http",
+                "[2001:db8::1]:7001/health?deep=1",
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null));
 
         assertThat(joiner.spec().mode()).isEqualTo(HeartbeatMode.HTTP);
         assertThat(joiner.spec().heartbeatAddress()).isEqualTo("[2001:db8::1]:7001/health?deep=1");
@@ -190,7 +216,8 @@ class JoinValidationTest {
                                 .ofMaxSize(5)
                                 .injectNull(0.3),
                         Arbitraries.of(true, false).injectNull(0.5))
-                .as(JoinRequest::new);
+                .as((id, at, heartbeat, heartbeatAt, instance, replaces, metadata, keep) -> new JoinRequest(
+                        id, at, heartbeat, heartbeatAt, instance, replaces, metadata, keep, null, null, null));
     }
 
     private static @Nullable String fieldOf(BatchJoinRequest batch) {
@@ -203,11 +230,11 @@ class JoinValidationTest {
     }
 
     private static JoinRequest join(@Nullable String memberId, @Nullable String address) {
-        return new JoinRequest(memberId, address, null, null, null, null, null, null);
+        return new JoinRequest(memberId, address, null, null, null, null, null, null, null, null, null);
     }
 
     private static JoinRequest withMetadata(Map<String, @Nullable String> metadata) {
-        return new JoinRequest("a", "h:1", null, null, null, null, metadata, null);
+        return new JoinRequest("a", "h:1", null, null, null, null, metadata, null, null, null, null);
     }
 
     private static Map<String, @Nullable String> entries(int count) {

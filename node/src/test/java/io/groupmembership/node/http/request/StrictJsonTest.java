@@ -41,7 +41,9 @@ class StrictJsonTest {
                 utf8("{\"memberId\":\"a\",\"address\":\"h:1\",\"replaces\":16,\"metadata\":{\"zone\":\"eu-1\"}}"),
                 JoinRequest.class);
 
-        assertThat(request).isEqualTo(new JoinRequest("a", "h:1", null, null, null, 16L, Map.of("zone", "eu-1"), null));
+        assertThat(request)
+                .isEqualTo(new JoinRequest(
+                        "a", "h:1", null, null, null, 16L, Map.of("zone", "eu-1"), null, null, null, null));
     }
 
     @ParameterizedTest

@@ -73,8 +73,9 @@ final class GroupApiClientTest {
         givenANodeThatAnswers(200, POLICY);
 
         assertThat(api.policy(ORDERS))
-                .isEqualTo(new GroupApiClient.PolicyResult.Current(new Policy(5_000L, 3, 100_000)));
-        assertThat(api.putPolicy(ORDERS, new Policy(1_000L, 4, 7)))
+                .isEqualTo(new GroupApiClient.PolicyResult.Current(
+                        new Policy(5_000L, 3, 100_000, null, null, null, null)));
+        assertThat(api.putPolicy(ORDERS, new Policy(1_000L, 4, 7, null, null, null, null)))
                 .isInstanceOf(GroupApiClient.PolicyResult.Current.class);
         assertThat(requests)
                 .containsExactly(
@@ -106,7 +107,7 @@ final class GroupApiClientTest {
         givenANodeThatAnswers(400, REFUSAL);
         givenANodeThatAnswers(200, POLICY);
 
-        assertThat(api.putPolicy(ORDERS, new Policy(1_000L, 11, 7)))
+        assertThat(api.putPolicy(ORDERS, new Policy(1_000L, 11, 7, null, null, null, null)))
                 .isEqualTo(new GroupApiClient.PolicyResult.Refused("misses must be 1 to 10, not 11"));
     }
 

@@ -33,6 +33,7 @@ final class RemovalMessageTest {
                         new Removal.Probe("node-2", "udp", "no answer to 4 pings in each of 3 rounds"),
                         new Removal.Probe("node-3", "udp", "no answer to 3 pings, 9790 ms ago")),
                 Map.of("leaseOverMillis", leaseOverMillis),
+                null,
                 null);
     }
 

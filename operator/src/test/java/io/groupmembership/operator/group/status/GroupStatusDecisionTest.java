@@ -43,7 +43,8 @@ final class GroupStatusDecisionTest {
     static final Instant NOW = Instant.parse("2026-11-22T10:00:00Z");
     private static final GroupSummary TWO = new GroupSummary(7, 2, List.of("a", "b"));
     private static final GroupSummary EMPTIED = new GroupSummary(8, 0, List.of());
-    private static final PolicyState IN_FORCE = new PolicyState.InForce(new Policy(5_000L, 3, 100_000));
+    private static final PolicyState IN_FORCE =
+            new PolicyState.InForce(new Policy(5_000L, 3, 100_000, null, null, null, null));
 
     /** A group with two members in a namespace that is allowed, with no object. */
     private final Facts facts = new Facts();
@@ -151,7 +152,7 @@ final class GroupStatusDecisionTest {
         assertThat(state()).isEqualTo("0/3 Down: the group has no members; 3 pods are out");
         facts.roster = MemberPodSummary.EMPTY;
         assertThat(state()).isEqualTo("0/0 Empty: the group has no members");
-        facts.policy = new PolicyState.Refused(new Policy(100L, 2, 1), "too many heartbeats");
+        facts.policy = new PolicyState.Refused(new Policy(100L, 2, 1, null, null, null, null), "too many heartbeats");
         assertThat(state()).isEqualTo("0/0 Refused: too many heartbeats");
     }
 
@@ -357,7 +358,7 @@ final class GroupStatusDecisionTest {
         facts.object = of(CLUSTER, true);
         facts.settle();
         facts.now = NOW.plusSeconds(60);
-        facts.policy = new PolicyState.Refused(new Policy(1L, 1, 1), "misses must be 2 to 10");
+        facts.policy = new PolicyState.Refused(new Policy(1L, 1, 1, null, null, null, null), "misses must be 2 to 10");
         assertThat(facts.patched().changedAt()).isEqualTo(NOW);
         assertThat(reason(facts.patched(), GroupStatus.READY)).isEqualTo("False PolicyRefused");
         assertThat(reason(facts.patched(), GroupStatus.SYNCED)).isEqualTo("False PolicyRefused");
@@ -390,7 +391,7 @@ final class GroupStatusDecisionTest {
     @Test
     void thePolicyStatusStaysWhileTheOperatorAsksAgain() {
         facts.object = of(CLUSTER, false);
-        facts.policy = new PolicyState.Refused(new Policy(1L, 1, 1), "no");
+        facts.policy = new PolicyState.Refused(new Policy(1L, 1, 1, null, null, null, null), "no");
         facts.settle();
         facts.policy = new PolicyState.Unknown();
         facts.group = Optional.of(EMPTIED);

@@ -17,8 +17,10 @@ final class PolicyDecisionTest {
 
     @Test
     void aGroupWithoutSettingsUsesItsClustersHeartbeat() {
-        assertThat(PolicyDecision.wanted(GroupSpec.EMPTY, PLAIN)).isEqualTo(new Policy(5_000L, 3, 100_000));
-        assertThat(PolicyDecision.wanted(GroupSpec.EMPTY, FAST)).isEqualTo(new Policy(1_000L, 4, 100_000));
+        assertThat(PolicyDecision.wanted(GroupSpec.EMPTY, PLAIN))
+                .isEqualTo(new Policy(5_000L, 3, 100_000, null, null, null, null));
+        assertThat(PolicyDecision.wanted(GroupSpec.EMPTY, FAST))
+                .isEqualTo(new Policy(1_000L, 4, 100_000, null, null, null, null));
     }
 
     @Test
@@ -26,15 +28,17 @@ final class PolicyDecisionTest {
         GroupSpec spec =
                 GroupSpecs.withMaxMembers(GroupSpecs.withHeartbeat(GroupSpec.EMPTY, new Heartbeat(null, 7)), 12);
 
-        assertThat(PolicyDecision.wanted(spec, FAST)).isEqualTo(new Policy(1_000L, 7, 12));
+        assertThat(PolicyDecision.wanted(spec, FAST)).isEqualTo(new Policy(1_000L, 7, 12, null, null, null, null));
     }
 
     @Test
     void onlyADifferenceIsPut() {
-        Policy wanted = new Policy(1_000L, 4, 100_000);
+        Policy wanted = new Policy(1_000L, 4, 100_000, null, null, null, null);
 
-        assertThat(PolicyDecision.of(wanted, new Policy(1_000L, 4, 100_000))).isEqualTo(new PolicyDecision.InForce());
-        assertThat(PolicyDecision.of(wanted, new Policy(1_000L, 4, 99))).isEqualTo(new PolicyDecision.Put(wanted));
+        assertThat(PolicyDecision.of(wanted, new Policy(1_000L, 4, 100_000, null, null, null, null)))
+                .isEqualTo(new PolicyDecision.InForce());
+        assertThat(PolicyDecision.of(wanted, new Policy(1_000L, 4, 99, null, null, null, null)))
+                .isEqualTo(new PolicyDecision.Put(wanted));
     }
 
     @Test

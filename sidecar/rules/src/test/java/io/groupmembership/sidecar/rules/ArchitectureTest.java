@@ -27,6 +27,7 @@ class ArchitectureTest {
         "..rules.settings",
         "..rules.output",
         "..rules.timing",
+        "..rules.promise",
         "..rules.lease",
         "..rules.context",
         "..rules.application",

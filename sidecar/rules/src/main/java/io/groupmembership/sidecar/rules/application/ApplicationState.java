@@ -2,12 +2,12 @@ package io.groupmembership.sidecar.rules.application;
 
 import io.groupmembership.protocol.Durations;
 import io.groupmembership.protocol.api.JoinResponse;
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
 import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.Optional;

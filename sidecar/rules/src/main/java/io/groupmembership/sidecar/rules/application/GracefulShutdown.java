@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.rules.application;
 
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
 import java.time.Duration;
 import java.util.OptionalLong;
 

@@ -1,10 +1,10 @@
 package io.groupmembership.sidecar.rules.command;
 
-import io.groupmembership.protocol.lease.CommandDeadline;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
+import io.groupmembership.sidecar.rules.promise.CommandDeadline;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Objects;

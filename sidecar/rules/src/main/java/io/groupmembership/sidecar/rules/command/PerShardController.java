@@ -1,13 +1,13 @@
 package io.groupmembership.sidecar.rules.command;
 
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
 import io.groupmembership.sidecar.rules.output.ExitCode;
+import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import io.groupmembership.sidecar.rules.shard.ShardFailureTracker;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.rules.lease;
 
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Promises;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import io.groupmembership.sidecar.rules.timing.WakeupTimer;
 import java.util.ArrayDeque;

@@ -1,12 +1,12 @@
 package io.groupmembership.sidecar.rules.membership;
 
 import io.groupmembership.protocol.api.CommandResult;
-import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.output.ExitCode;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Goodbye;
 import io.groupmembership.sidecar.rules.timing.Backoff;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.groupmembership.sidecar.rules.membership;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.protocol.lease.StreamLag;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.shard.MemberShards;

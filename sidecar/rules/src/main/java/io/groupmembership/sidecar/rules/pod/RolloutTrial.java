@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.rules.pod;
 
-import io.groupmembership.protocol.lease.Candidacy;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
 
 /**
  * Decides whether a pod's release is known to work, so that Kubernetes may count the pod as ready. The trial is passed

@@ -1,14 +1,14 @@
 package io.groupmembership.sidecar.rules.reader;
 
-import io.groupmembership.protocol.lease.Candidacy;
-import io.groupmembership.protocol.lease.Lending;
-import io.groupmembership.protocol.lease.Promises;
 import io.groupmembership.protocol.lease.StopTime;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Lending;
+import io.groupmembership.sidecar.rules.promise.Promises;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

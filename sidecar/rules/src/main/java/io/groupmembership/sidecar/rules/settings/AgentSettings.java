@@ -2,7 +2,7 @@ package io.groupmembership.sidecar.rules.settings;
 
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Limits;
-import io.groupmembership.protocol.lease.Candidacy;
+import io.groupmembership.sidecar.rules.promise.Candidacy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.groupmembership.sidecar.rules.shard;
 
 import io.groupmembership.protocol.api.ShardFailure;
-import io.groupmembership.protocol.lease.Candidacy.Goodbye;
 import io.groupmembership.protocol.lease.Grant;
-import io.groupmembership.protocol.lease.Ownership;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Goodbye;
+import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import io.groupmembership.sidecar.rules.timing.Backoff;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;

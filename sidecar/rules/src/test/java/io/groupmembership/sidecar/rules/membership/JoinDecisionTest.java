@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinDecisionTest {
     private static JoinDecision decide(int status, @Nullable Long retrySeconds, @Nullable Long living, long held) {
-        Problem problem = new Problem("t", "t", status, "is\nwrong", "address", living);
+        Problem problem = new Problem("t", "t", status, "is\nwrong", "address", living, null);
         return JoinDecision.of(status, Optional.ofNullable(retrySeconds).map(Duration::ofSeconds), problem, held);
     }
 
@@ -64,7 +64,7 @@ class JoinDecisionTest {
 
     @Test
     void aFieldThatTheNodeNamesIsNamedOnce() {
-        Problem problem = new Problem("urn:x", "x", 400, "metadata must have printable keys", "metadata", null);
+        Problem problem = new Problem("urn:x", "x", 400, "metadata must have printable keys", "metadata", null, null);
 
         assertThat(JoinDecision.of(400, Optional.empty(), problem, 0))
                 .isEqualTo(new JoinDecision.Refused("metadata must have printable keys"));

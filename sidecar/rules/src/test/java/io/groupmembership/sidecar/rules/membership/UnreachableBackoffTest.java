@@ -13,7 +13,7 @@ class UnreachableBackoffTest {
     private final UnreachableBackoff unreached = new UnreachableBackoff(new Random(1));
 
     private Optional<Duration> after(HeartbeatOutcome heard, int seconds) {
-        return unreached.delayAfter(heard, Duration.ofSeconds(seconds), new Lease(5_000, 3));
+        return unreached.delayAfter(heard, Duration.ofSeconds(seconds), new Lease(5_000, 3, null));
     }
 
     private static void assertAbout(Optional<Duration> pause, int seconds) {
@@ -32,7 +32,8 @@ class UnreachableBackoffTest {
     @Test
     void aLongLeaseKeepsAMemberOutForFiveMinutesAtMost() {
         assertAbout(
-                unreached.delayAfter(HeartbeatOutcome.NEVER_CONFIRMED, Duration.ofMinutes(10), new Lease(60_000, 10)),
+                unreached.delayAfter(
+                        HeartbeatOutcome.NEVER_CONFIRMED, Duration.ofMinutes(10), new Lease(60_000, 10, null)),
                 300);
     }
 

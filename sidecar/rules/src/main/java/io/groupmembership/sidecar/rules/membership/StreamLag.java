@@ -1,5 +1,6 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.membership;
 
+import io.groupmembership.protocol.lease.OwnState;
 import java.util.OptionalLong;
 
 /**

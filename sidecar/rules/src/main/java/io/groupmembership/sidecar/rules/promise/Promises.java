@@ -1,4 +1,4 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.ShardList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,8 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.lease.StopTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

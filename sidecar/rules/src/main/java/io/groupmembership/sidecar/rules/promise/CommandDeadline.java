@@ -1,5 +1,6 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
+import io.groupmembership.protocol.lease.StopTime;
 import java.util.OptionalLong;
 
 /**

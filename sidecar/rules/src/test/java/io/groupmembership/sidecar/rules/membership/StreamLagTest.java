@@ -1,4 +1,4 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

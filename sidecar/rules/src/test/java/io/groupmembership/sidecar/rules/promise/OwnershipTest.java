@@ -1,7 +1,9 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.lease.Grant;
+import io.groupmembership.protocol.lease.ShardList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +25,7 @@ class OwnershipTest {
     }
 
     private void list(List<Grant> kept, List<Grant> recalled) {
-        ownership.listed(new ShardList(++position, 4, 9, kept, recalled));
+        ownership.listed(new ShardList(++position, 4, 9, kept, recalled, null));
     }
 
     private List<Grant> released(long now) {

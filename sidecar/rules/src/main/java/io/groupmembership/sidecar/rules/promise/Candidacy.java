@@ -1,4 +1,4 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
 import io.groupmembership.protocol.Limits;
 import java.util.Optional;

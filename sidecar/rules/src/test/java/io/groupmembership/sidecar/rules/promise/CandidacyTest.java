@@ -1,8 +1,8 @@
-package io.groupmembership.protocol.lease;
+package io.groupmembership.sidecar.rules.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.protocol.lease.Candidacy.Step;
+import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import org.junit.jupiter.api.Test;
 
 class CandidacyTest {
