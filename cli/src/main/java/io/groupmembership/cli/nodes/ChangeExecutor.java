@@ -212,7 +212,7 @@ final class ChangeExecutor {
         if (!temporary && !hasClusterChanged(seen)) {
             throw finalRefusal(ApiErrors.toFailure(answer.get()));
         }
-        isOutcomeUnknown |= temporary;
+        isOutcomeUnknown |= inProgress || answer.map(Answer::isOutcomeUnknown).orElse(true);
         begun |= inProgress;
         String step = "this step to succeed: " + what;
         // the timeout cuts the last attempt short, so an earlier answer says more

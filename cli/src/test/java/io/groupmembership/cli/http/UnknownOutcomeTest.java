@@ -86,22 +86,25 @@ final class UnknownOutcomeTest {
         }
     }
 
-    @Test
-    void aChangeOfTheNodesThatIsRefusedAfterAnUnknownOutcomeSaysSo() {
+    @ParameterizedTest
+    @CsvSource({"outcome-unknown, true", "unavailable, false"})
+    void aChangeOfTheNodesThatIsRefusedSaysIfAnEarlierOutcomeIsUnknown(String firstCode, boolean isUnknown) {
         AtomicInteger attempts = new AtomicInteger();
         try (CannedServer follower = CannedServer.json(200, state("node-2", "follower"));
                 CannedServer server = new CannedServer(exchange -> {
                     if (exchange.getRequestMethod().equals("GET")) {
                         CannedServer.send(exchange, 200, "application/json", state("node-1", "leader"));
                     } else {
-                        (attempts.getAndIncrement() == 0 ? UNKNOWN : problem(409, "refused")).answer(exchange);
+                        (attempts.getAndIncrement() == 0 ? problem(503, firstCode) : problem(409, "refused"))
+                                .answer(exchange);
                     }
                 })) {
             GmRun run =
                     run(server, "nodes transfer node-2 --admin " + server.address() + " --admin " + follower.address());
 
-            assertThat(run.err()).contains("refused; but an earlier attempt may have been applied");
-            assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(run.err())
+                    .contains(isUnknown ? "refused; but an earlier attempt may have been applied" : "refused\n");
+            assertThat(run.exitCode()).isEqualTo(isUnknown ? ExitCode.UNAVAILABLE : ExitCode.CONFLICT);
         }
     }
 

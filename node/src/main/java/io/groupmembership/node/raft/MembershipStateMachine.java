@@ -114,8 +114,12 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         /** A message from another node has arrived; must return at once. */
         void onPeerMessage(PeerMessage message);
 
-        /** A configuration was committed, other than the joint one in the middle of a change. */
-        void onConfigurationCommitted(List<RaftPeerId> peers);
+        /**
+         * There is a new configuration, other than the joint one in the middle of a change.
+         *
+         * @param isCommitted false if it came with a snapshot that does not cover it, or is not installed yet
+         */
+        void onConfiguration(List<RaftPeerId> peers, boolean isCommitted);
     }
 
     MembershipStateMachine(
@@ -376,18 +380,24 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         callbacks.onLeaderChanged(newLeaderId);
     }
 
-    /** Flushes the configuration. At this point Ratis has saved it. */
+    /**
+     * Flushes the configuration. At this point Ratis has saved it. Ratis calls this when it applies the entry, and with
+     * the leader's latest configuration after each chunk of a snapshot.
+     */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         flushOrHalt("the configuration", files -> {
+            RaftServer.Division division = division(getGroupId());
             files.flushConfiguration(index);
-            FollowerConfigurationPatch.restoreIfOutdated(division(getGroupId()), term, index, configuration);
+            FollowerConfigurationPatch.restoreIfOutdated(division, term, index, configuration);
+            if (configuration.getOldPeersCount() == 0) {
+                callbacks.onConfiguration(
+                        configuration.getPeersList().stream()
+                                .map(peer -> RaftPeerId.valueOf(peer.getId()))
+                                .toList(),
+                        index <= division.getRaftLog().getLastCommittedIndex());
+            }
         });
-        if (configuration.getOldPeersCount() == 0) {
-            callbacks.onConfigurationCommitted(configuration.getPeersList().stream()
-                    .map(peer -> RaftPeerId.valueOf(peer.getId()))
-                    .toList());
-        }
     }
 
     private RaftServer.Division division(RaftGroupId groupId) throws IOException {

@@ -490,9 +490,9 @@ public final class RaftNode implements Replica {
         }
 
         @Override
-        public void onConfigurationCommitted(List<RaftPeerId> peers) {
+        public void onConfiguration(List<RaftPeerId> peers, boolean isCommitted) {
             formation.openIfReached(peers.size());
-            if (peers.contains(peerId)) {
+            if (isCommitted && peers.contains(peerId)) {
                 admission.onAdmitted();
             }
         }

@@ -42,6 +42,11 @@ public record Answer(URI server, int status, Map<String, List<String>> headers, 
         return status == 429 || status == 502 || status == 503 || status == 504;
     }
 
+    /** Whether a write that got this error may take effect all the same. */
+    public boolean isOutcomeUnknown() {
+        return status >= 500 && !code().equals("unavailable");
+    }
+
     /** The body as a record of the API. Ignores unknown fields, because nodes may be newer. */
     public <T> T json(Class<T> type) throws IOException {
         try {

@@ -34,7 +34,10 @@ public final class NodeCalls {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
     private static final int MAX_CAUSE_DEPTH = 10;
 
-    /** The codes of refusals that are decided anew for each attempt. A proxy's refusal has no code. */
+    /**
+     * The cluster does not store these refusals under the idempotency key, so another attempt may succeed. The empty
+     * code stands for a proxy's refusal.
+     */
     private static final Set<String> UNSTORED_REFUSALS = Set.of(
             "", "not-found", "older-node", "member-unavailable", "still-answering", "cluster-full", "namespace-limit");
 
@@ -136,7 +139,7 @@ public final class NodeCalls {
 
     private static boolean mayHaveArrived(Failure failure) {
         return failure instanceof Failure.Refused refused
-                ? refused.answer().status() >= 500 && !refused.answer().code().equals("unavailable")
+                ? refused.answer().isOutcomeUnknown()
                 : failure instanceof Failure.Broken;
     }
 

@@ -22,14 +22,16 @@ final class AdministrationFailure {
             case ReconfigurationTimeoutException _ ->
                 new RefusedException("the new peer did not answer, or did not catch up in time");
             case SetConfigurationException e -> new RefusedException("Raft refused: " + e.getMessage());
-            case TransferLeadershipException e -> new RefusedException("Raft refused: " + e.getMessage());
+            // the transferee may already have been told to stand; only the message has Ratis's reason
+            case TransferLeadershipException e
+            when !String.valueOf(e.getMessage()).contains("TIMED_OUT") ->
+                new RefusedException("Raft refused: " + e.getMessage());
             case LeaderNotReadyException _ -> new UnavailableException("this node has just become the leader", false);
             case LeaderSteppingDownException _ ->
                 new UnavailableException("this node is handing over the leadership", false);
             case ServerNotReadyException _ -> new UnavailableException("this node is starting or stopping", false);
             // a leader that is deposed during the change also fails like this, and the next one may complete the change
-            default ->
-                new UnavailableException("no answer to the change in time; it may still take effect: " + failure, true);
+            default -> new UnavailableException("no answer to the change in time (" + failure + ")", true);
         };
     }
 }

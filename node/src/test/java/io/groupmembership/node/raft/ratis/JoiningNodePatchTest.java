@@ -267,6 +267,15 @@ class JoiningNodePatchTest {
         assertThat(division.getRaftConf().getLogEntryIndex()).isEqualTo(2);
     }
 
+    /** A chunk has the leader's latest configuration, which the next leader may replace. */
+    @Test
+    void anUncommittedConfigurationInAChunkDoesNotAdmitIt() throws Exception {
+        assertThat(sendFirstChunk(TERM, 20, configuration(21, LEADER, self))).isEqualTo(InstallSnapshotResult.SUCCESS);
+
+        assertThat(division.getRaftConf().getCurrentPeers()).hasSize(2);
+        assertThat(TransportHooks.of(division).isJoining()).isTrue();
+    }
+
     @Test
     void aChunkOfADeposedLeaderDoesNotDeleteTheCurrentTransfer() throws Exception {
         assertThat(sendFirstChunk(TERM + 1, 20)).isEqualTo(InstallSnapshotResult.SUCCESS);
@@ -291,6 +300,11 @@ class JoiningNodePatchTest {
 
     /** Begins the transfer of a snapshot that ends with a configuration at this index, and leaves it open. */
     private InstallSnapshotResult sendFirstChunk(long leaderTerm, long index) throws Exception {
+        return sendFirstChunk(leaderTerm, index, configuration(index, LEADER));
+    }
+
+    private InstallSnapshotResult sendFirstChunk(
+            long leaderTerm, long index, AppendEntriesRequestProto.Builder configuration) throws Exception {
         CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(channel)
                 .installSnapshot(completing(reply))
@@ -302,8 +316,7 @@ class JoiningNodePatchTest {
                                 .setTermIndex(TermIndexProto.newBuilder()
                                         .setTerm(TERM)
                                         .setIndex(index)))
-                        .setLastRaftConfigurationLogEntryProto(
-                                configuration(index, LEADER).getEntries(0))
+                        .setLastRaftConfigurationLogEntryProto(configuration.getEntries(0))
                         .build());
         return reply.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getResult();
     }
