@@ -7,8 +7,6 @@
 - op: replace
   path: /spec/initContainers/0/imagePullPolicy
   value: Always
-- op: remove
-  path: /spec/initContainers/0/lifecycle
 - op: replace
   path: /spec/initContainers/0/resources/limits/memory
   value: 128Mi
@@ -33,13 +31,4 @@
       port: 7118
     periodSeconds: 5
     timeoutSeconds: 2
-- op: add
-  path: /spec/initContainers/0/startupProbe
-  value:
-    failureThreshold: 2147483647
-    httpGet:
-      path: /healthz
-      port: 7118
-    periodSeconds: 1
-    timeoutSeconds: 1
 

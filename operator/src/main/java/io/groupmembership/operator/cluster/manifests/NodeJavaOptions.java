@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,14 +25,11 @@ final class NodeJavaOptions {
     private static final Quantity ONE_CORE = new Quantity("1");
     private static final String OPTIONS = read("/node-below-one-core.args");
 
-    /** These releases always prefer AES for TLS, which is very slow without the optimizing compiler. */
-    private static final Pattern EARLIER_RELEASE = Pattern.compile(".*:0\\.[0-4]\\.\\d+([-@][^/]*)?");
-
     private NodeJavaOptions() {}
 
     /** Returns the user's variables with the options. */
-    static List<EnvVar> addTo(List<EnvVar> variables, String image, ResourceRequirements resources) {
-        if (requestsACore(resources) || EARLIER_RELEASE.matcher(image).matches()) {
+    static List<EnvVar> addTo(List<EnvVar> variables, ResourceRequirements resources) {
+        if (requestsACore(resources)) {
             return variables;
         }
         List<EnvVar> all = new ArrayList<>(variables);

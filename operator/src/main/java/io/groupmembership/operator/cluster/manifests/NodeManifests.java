@@ -359,7 +359,7 @@ public final class NodeManifests {
     private PodTemplateSpec template(boolean spreadRelaxed) {
         GroupMembershipClusterSpec spec = cluster.getSpec();
         Scheduling scheduling = spec.schedulingOrDefault();
-        NodeProbes probes = new NodeProbes(image, spec.env(), security.scheme());
+        NodeProbes probes = new NodeProbes(spec.env(), security.scheme());
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
                 .withLabels(withOperatorLabels(MeshExclusion.podLabels(spec)))
@@ -410,7 +410,7 @@ public final class NodeManifests {
                 .addToEnv(HeartbeatSecret.setting())
                 .addAllToEnv(security.settings())
                 .addAllToEnv(probes.settings())
-                .addAllToEnv(NodeJavaOptions.addTo(spec.env(), image, spec.resourcesOrDefault()))
+                .addAllToEnv(NodeJavaOptions.addTo(spec.env(), spec.resourcesOrDefault()))
                 .withResources(spec.resourcesOrDefault())
                 .withStartupProbe(probes.of("/q/health/live", 1, 300))
                 .withLivenessProbe(probes.of("/q/health/live", 10, 6))

@@ -6,33 +6,23 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The kubelet's probes of a node. They go to its health port, where they don't wait behind clients. Images before 0.4.0
- * have no such port, so an image whose tag does not show its version is probed at the clients' port, unless the spec
- * names a port.
+ * The kubelet's probes of a node. They go to its health port, where they don't wait behind clients. If the spec turns
+ * that port off, they go to the clients' port.
  *
  * @param clientScheme the URL scheme of the clients' port
  */
-record NodeProbes(String image, List<EnvVar> environment, String clientScheme) {
+record NodeProbes(List<EnvVar> environment, String clientScheme) {
     private static final String SETTING = "GM_HEALTH_PORT";
     private static final String DEFAULT_PORT = "7760";
-
-    /**
-     * Matches images that have a health port. It covers only versions that exist, because any other tag may be a user's
-     * own for an old image.
-     */
-    private static final Pattern WITH_HEALTH_PORT = Pattern.compile(".*:0\\.[4-7]\\.\\d+([-@][^/]*)?");
 
     /** Returns the variables that the node needs in addition to {@code spec.env}. */
     List<EnvVar> settings() {
         boolean isSet =
                 environment.stream().anyMatch(variable -> variable.getName().equals(SETTING));
-        return !isSet && WITH_HEALTH_PORT.matcher(image).matches()
-                ? List.of(new EnvVar(SETTING, DEFAULT_PORT, null))
-                : List.of();
+        return isSet ? List.of() : List.of(new EnvVar(SETTING, DEFAULT_PORT, null));
     }
 
     Probe of(String path, int periodSeconds, int failures) {

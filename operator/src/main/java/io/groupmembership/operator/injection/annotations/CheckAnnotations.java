@@ -40,8 +40,7 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
 
     private static final Path CA_MOUNT = Path.of("/var/run/groupmembership-check");
 
-    /** @param hasCurrentSidecar false if the sidecar's image may be of an earlier release */
-    public static CheckAnnotations read(Pod pod, boolean hasCurrentSidecar) throws AdmissionDeniedException {
+    public static CheckAnnotations read(Pod pod) throws AdmissionDeniedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         List<String> schemes = new ArrayList<>();
@@ -54,11 +53,6 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
                     annotations, annotations.containsKey(STANDBY_CHECK_ANNOTATION) ? List.of(FAILURES, START) : KEYS);
         }
         if (annotations.containsKey(STANDBY_CHECK_ANNOTATION)) {
-            if (!hasCurrentSidecar) {
-                throw refused(
-                        STANDBY_CHECK_ANNOTATION,
-                        "requires a sidecar image with the tag of the operator's release: an older one would ignore it");
-            }
             URI url = url(STANDBY_CHECK_ANNOTATION, annotations.get(STANDBY_CHECK_ANNOTATION));
             settings.put(MemberPod.STANDBY_CHECK_VARIABLE, url.toString());
             schemes.add(url.getScheme());

@@ -37,17 +37,9 @@ public final class StopAnnotations {
                 : Optional.of(Math.min(seconds, Duration.ofDays(1).toSeconds()) + "s");
     }
 
-    /** The grace time of the libraries, in a pod without a launcher. An older sidecar would not start with it. */
-    public static Optional<String> libraryGrace(Pod pod, boolean hasCurrentSidecar) throws AdmissionDeniedException {
-        Optional<String> grace =
-                grace(pod).filter(_ -> !MemberPod.annotations(pod).containsKey(MemberPod.RUN_ANNOTATION));
-        if (grace.isPresent() && !hasCurrentSidecar) {
-            throw new AdmissionDeniedException(
-                    Reason.INVALID_ANNOTATION,
-                    "annotation " + GRACE + " requires " + MemberPod.RUN_ANNOTATION
-                            + ", or the sidecar of the operator's release");
-        }
-        return grace;
+    /** The grace time of the libraries, in a pod without a launcher. */
+    public static Optional<String> libraryGrace(Pod pod) throws AdmissionDeniedException {
+        return grace(pod).filter(_ -> !MemberPod.annotations(pod).containsKey(MemberPod.RUN_ANNOTATION));
     }
 
     private static Optional<String> grace(Pod pod) throws AdmissionDeniedException {

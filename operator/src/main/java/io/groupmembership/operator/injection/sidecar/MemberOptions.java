@@ -70,10 +70,6 @@ public record MemberOptions(
             .toList();
 
     public static MemberOptions read(Pod pod) throws AdmissionDeniedException {
-        return read(pod, true);
-    }
-
-    public static MemberOptions read(Pod pod, boolean hasCurrentSidecar) throws AdmissionDeniedException {
         Map<String, String> annotations = new TreeMap<>(MemberPod.annotations(pod));
         refuseUnknown(annotations);
         checkContainers(pod, annotations.get(MemberPod.CONTAINERS_ANNOTATION));
@@ -90,8 +86,8 @@ public record MemberOptions(
                 metadata(annotations),
                 "true".equals(annotations.get(MemberPod.PASS_THROUGH_ANNOTATION)),
                 waitsForSidecar(annotations),
-                StopAnnotations.libraryGrace(pod, hasCurrentSidecar),
-                WhileLeaderOptions.read(pod, hasCurrentSidecar));
+                StopAnnotations.libraryGrace(pod),
+                WhileLeaderOptions.read(pod));
     }
 
     private static boolean waitsForSidecar(Map<String, String> annotations) throws AdmissionDeniedException {

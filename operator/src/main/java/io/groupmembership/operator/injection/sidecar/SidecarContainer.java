@@ -76,7 +76,7 @@ public final class SidecarContainer {
                     .withInitialDelaySeconds(LIVENESS_DELAY_SECONDS)
                     .endLivenessProbe();
         }
-        if (wait == SidecarWait.PROBE || wait == SidecarWait.OLDER_PROBE) {
+        if (wait == SidecarWait.PROBE) {
             // not /readyz: the pod becomes a member only once its application runs, so the two would wait for each
             // other
             container.withStartupProbe(probe(plan, "/healthz", 1, 1, NEVER));
@@ -130,7 +130,6 @@ public final class SidecarContainer {
     }
 
     private static @Nullable Probe readinessProbe(InjectionPlan plan, boolean hasTrial) {
-        // an older sidecar ignores the query, and so works without a trial
         String query = hasTrial ? "?trial=passed" : "";
         return switch (plan.readiness()) {
             case NONE -> hasTrial ? probe(plan, "/healthz" + query, 2, 2, 5) : null;

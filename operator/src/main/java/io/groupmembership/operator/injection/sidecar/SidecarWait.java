@@ -10,9 +10,5 @@ public enum SidecarWait {
      * A startup probe holds the application back. That takes a second longer, and each attempt that is too early causes
      * a Warning event. It suits a sidecar that starts slowly, because the kubelet does not delete a pod while a hook runs.
      */
-    PROBE,
-    /** The same for the image of an earlier release, whose launcher has no part in the sidecar's start. */
-    OLDER_PROBE,
-    /** Not at all: an older sidecar's probe is not needed, or would never pass. */
-    NONE
+    PROBE
 }

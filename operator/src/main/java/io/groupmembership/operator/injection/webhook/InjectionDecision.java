@@ -121,7 +121,7 @@ public sealed interface InjectionDecision {
                     clusters,
                     clustersOfPods,
                     known.groups().apply(group.get()).binding());
-            return new Inject(plan(pod, group.get(), known, cluster, settings));
+            return new Inject(plan(pod, group.get(), options, known, cluster, settings));
         } catch (AdmissionDeniedException e) {
             return new Refuse(e.denial());
         }
@@ -130,6 +130,7 @@ public sealed interface InjectionDecision {
     private static InjectionPlan plan(
             Pod pod,
             String group,
+            MemberOptions options,
             AdmissionLookup.Result.Known known,
             GroupMembershipCluster cluster,
             InjectionSettings settings)
@@ -139,9 +140,6 @@ public sealed interface InjectionDecision {
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage().name() : template.image();
-        boolean isCurrent =
-                LauncherInjection.isCurrent(image, settings.sidecarImage().name());
-        MemberOptions options = MemberOptions.read(pod, isCurrent);
         SidecarPorts ports = SidecarPorts.of(pod);
         boolean forwardsProbes = options.whileLeader()
                 .filter(run -> !run.probes().declared().isEmpty())
@@ -173,9 +171,7 @@ public sealed interface InjectionDecision {
                 SidecarResources.ofPod(template.resourcesOrDefault(), pod, heartbeat),
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
-                isCurrent
-                        ? waitForCurrentSidecar(pod, namespace, options, resources)
-                        : waitForOlderSidecar(pod, namespace, options),
+                sidecarWait(pod, namespace, options, resources),
                 options.readiness().orElse(PodReadiness.defaultOf(template)),
                 ports,
                 nodesAlias(pod, key, known),
@@ -202,7 +198,7 @@ public sealed interface InjectionDecision {
                         .toList());
     }
 
-    private static SidecarWait waitForCurrentSidecar(
+    private static SidecarWait sidecarWait(
             Pod pod, PodNamespace namespace, MemberOptions options, ResourceRequirements resources) {
         if (!options.waitsForSidecar()) {
             return SidecarWait.FIRST_REQUEST;
@@ -210,13 +206,6 @@ public sealed interface InjectionDecision {
         return SidecarResources.startsSlowly(resources) && !IstioProxy.isAddedTo(pod, namespace)
                 ? SidecarWait.PROBE
                 : SidecarWait.HOOK;
-    }
-
-    private static SidecarWait waitForOlderSidecar(Pod pod, PodNamespace namespace, MemberOptions options) {
-        boolean startsOnlyLaunchers = options.whileLeader()
-                .filter(run -> run.startsOnlyLaunchers(pod))
-                .isPresent();
-        return startsOnlyLaunchers || IstioProxy.isAddedTo(pod, namespace) ? SidecarWait.NONE : SidecarWait.OLDER_PROBE;
     }
 
     /**

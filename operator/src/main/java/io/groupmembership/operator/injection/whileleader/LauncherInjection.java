@@ -86,15 +86,6 @@ public final class LauncherInjection {
                 .toList();
     }
 
-    /** Whether this image is known to be of our own release. A cluster may name an older one, with fewer options. */
-    public static boolean isCurrent(String image, String ours) {
-        return image.equals(ours) || (!tag(ours).isEmpty() && tag(image).equals(tag(ours)));
-    }
-
-    private static String tag(String image) {
-        return image.replaceFirst("@.*", "").replaceFirst(".*/", "").replaceFirst("[^:]*", "");
-    }
-
     /**
      * Returns the launcher's volume. It is in memory, because the cluster autoscaler does not move pods with other
      * local storage.

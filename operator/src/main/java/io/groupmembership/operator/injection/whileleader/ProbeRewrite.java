@@ -80,10 +80,10 @@ public record ProbeRewrite(
             @Nullable Boolean optional) {}
 
     /**
-     * @param isExtended whether to use what sidecars up to 0.3.0 lack
+     * @param isForwardPortFree false if the pod uses that port itself; only the probes of member containers are then forwarded
      * @param problems gets a phrase for each probe of a member container that can't be forwarded
      */
-    static ProbeRewrite of(Pod pod, boolean isExtended, Consumer<String> problems) {
+    static ProbeRewrite of(Pod pod, boolean isForwardPortFree, Consumer<String> problems) {
         List<OriginalProbe> declared = new ArrayList<>();
         Map<String, Map<String, Probe>> rewritten = new TreeMap<>();
         Map<String, List<String>> atStart = new TreeMap<>();
@@ -100,14 +100,14 @@ public record ProbeRewrite(
                             phrase -> found.add("the " + probe.getKey() + "Probe of container "
                                     + AdmissionDenial.quoted(name) + " " + phrase)))
                     .toList();
-            if (isMember || (isExtended && !own.isEmpty() && found.isEmpty() && !MESH_PROXIES.contains(name))) {
+            if (isMember || (isForwardPortFree && !own.isEmpty() && found.isEmpty() && !MESH_PROXIES.contains(name))) {
                 found.forEach(problems);
                 declared.addAll(own);
                 rewritten.put(name, rewritten(container));
             }
             List<String> startup = command(container.getStartupProbe());
             List<String> readiness = command(container.getReadinessProbe());
-            if (isExtended && !(startup.isEmpty() && readiness.isEmpty())) {
+            if (isForwardPortFree && !(startup.isEmpty() && readiness.isEmpty())) {
                 atStart.put(name, LauncherInjection.probe("/probes/" + name + "/start", startup, readiness));
             }
         }

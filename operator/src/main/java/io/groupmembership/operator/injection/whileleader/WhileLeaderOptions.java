@@ -53,22 +53,17 @@ public record WhileLeaderOptions(
             .flatMap(List::stream)
             .toList();
 
-    /**
-     * Reads and validates the options. Returns empty for a pod whose command always runs.
-     *
-     * @param hasCurrentSidecar false if the sidecar's image may be of an earlier release
-     */
-    public static Optional<WhileLeaderOptions> read(Pod pod, boolean hasCurrentSidecar)
-            throws AdmissionDeniedException {
+    /** Reads and validates the options. Returns empty for a pod whose command always runs. */
+    public static Optional<WhileLeaderOptions> read(Pod pod) throws AdmissionDeniedException {
         Map<String, String> annotations = MemberPod.annotations(pod);
         if (!annotations.containsKey(RUN_ANNOTATION)) {
             refuseOptions(annotations);
             return Optional.empty();
         }
         List<String> problems = new ArrayList<>();
-        boolean isExtended = hasCurrentSidecar && !WhileLeaderValidator.usesForwardPort(pod);
-        ProbeRewrite probes = ProbeRewrite.of(pod, isExtended, problems::add);
-        PreStopHookRewrite hooks = isExtended ? PreStopHookRewrite.of(pod) : PreStopHookRewrite.NONE;
+        boolean isForwardPortFree = !WhileLeaderValidator.usesForwardPort(pod);
+        ProbeRewrite probes = ProbeRewrite.of(pod, isForwardPortFree, problems::add);
+        PreStopHookRewrite hooks = isForwardPortFree ? PreStopHookRewrite.of(pod) : PreStopHookRewrite.NONE;
         Map<String, List<String>> entryPoints = EntryPointAnnotation.of(pod, problems::add);
         WhileLeaderValidator.check(pod, !probes.declared().isEmpty(), problems);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
@@ -77,7 +72,7 @@ public record WhileLeaderOptions(
         Optional<Duration> stopTime = DurationAnnotation.read(annotations, STOP_TIME_ANNOTATION);
         stopTime.ifPresent(time -> settings.put("GM_STOP_TIME", DurationAnnotation.text(time)));
         settings.putAll(StopAnnotations.settings(pod));
-        CheckAnnotations check = CheckAnnotations.read(pod, hasCurrentSidecar);
+        CheckAnnotations check = CheckAnnotations.read(pod);
         settings.putAll(check.settings());
         settings.putAll(ProbeRewrite.settings(MemberPod.PROBES_VARIABLE, probes.declared()));
         settings.putAll(ProbeRewrite.settings(MemberPod.HOOKS_VARIABLE, hooks.declared()));
@@ -132,18 +127,6 @@ public record WhileLeaderOptions(
         }
     }
 
-    /**
-     * Whether the pod starts nothing but launchers. An older sidecar then needs no startup probe: launchers wait for it
-     * themselves, and notice it sooner than the kubelet would.
-     */
-    public boolean startsOnlyLaunchers(Pod pod) {
-        return probes.declared().isEmpty()
-                && MemberPod.initContainers(pod).isEmpty()
-                && MemberPod.containers(pod).stream()
-                        .allMatch(container ->
-                                containers.contains(container.getName()) && container.getLifecycle() == null);
-    }
-
     /** What may surprise the owner of an injected pod. */
     public static List<String> warnings(Pod pod) {
         return MemberPod.runsWhileLeader(pod)
@@ -177,8 +160,8 @@ public record WhileLeaderOptions(
                 .filter(container -> PreStopHookRewrite.hookOf(container).isPresent())
                 .findFirst()
                 .map(container -> "the preStop hook of container " + container.getName()
-                        + " does not run when the lead moves: that needs a valid hook, port " + MemberPod.FORWARD_PORT
-                        + ", and a sidecar image with the tag of the operator's release");
+                        + " does not run when the lead moves: that needs a valid hook, and a pod that does not use port "
+                        + MemberPod.FORWARD_PORT);
     }
 
     /** Warns of any PVC that the member mounts. The PVC may not exist yet, so its access mode is unknown. */

@@ -34,13 +34,6 @@ class NodeJavaOptionsTest {
         assertThat(variables(resources)).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"node:0.1.0-SNAPSHOT", "example.com:5000/node:0.4.0", "node:0.3.0@sha256:ab"})
-    void aNodeOfAnEarlierReleaseKeepsBothCompilers(String image) {
-        assertThat(NodeJavaOptions.addTo(List.of(), image, new ResourceRequirements()))
-                .isEmpty();
-    }
-
     @Test
     void theUsersOptionsComeLastAndSoOverrideThem() {
         EnvVar other = new EnvVar("GM_LOG_JSON", "true", null);
@@ -52,8 +45,6 @@ class NodeJavaOptionsTest {
 
     private static List<EnvVar> variables(String resources, EnvVar... own) {
         return NodeJavaOptions.addTo(
-                List.of(own),
-                "groupmembership/node:0.5.0",
-                new KubernetesSerialization().unmarshal("---\n" + resources, ResourceRequirements.class));
+                List.of(own), new KubernetesSerialization().unmarshal("---\n" + resources, ResourceRequirements.class));
     }
 }

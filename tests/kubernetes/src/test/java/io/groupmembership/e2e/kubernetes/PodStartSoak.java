@@ -27,14 +27,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What the label adds to the start and the end of a pod, with this build's sidecar and with that of 0.5.0. It prints
+ * What the label adds to the start and the end of a pod, with this build's sidecar and with that of 0.6.0. It prints
  * figures, so it needs a machine that does nothing else: {@code ./gm soak starts}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Needs({"docker", "apt", "musl", "go-or-micromamba"})
 class PodStartSoak {
-    private static final String RELEASED = "groupmembership/sidecar:0.5.0";
+    private static final String RELEASED = "groupmembership/sidecar:0.6.0";
     private static final int ROUNDS = Integer.getInteger("gm.rounds", 5);
     private static final int PODS = 50;
     private static final int JOBS = 20;
@@ -46,19 +46,14 @@ class PodStartSoak {
 
     @BeforeAll
     void aClusterAndThePodsToCompare() throws IOException, InterruptedException {
-        kubernetes.load(Path.of(System.getProperty("gm.released.a54b91c6"), "deploy/target/images/sidecar.tar"));
+        kubernetes.load(Path.of(System.getProperty("gm.released.bbe56507"), "deploy/target/images/sidecar.tar"));
         namespace.apply(Manifests.cluster("demo", 3));
         namespace.awaitReady("demo", 3);
         timer = new PodTimer(namespace, "demo", "payments");
         variants.put("no label", timer.pod(false));
         Pod released = useSidecar(RELEASED);
         released.getMetadata().setName("released");
-        namespace
-                .containers(
-                        "released-.*",
-                        released.getSpec().getInitContainers().getFirst().getName())
-                .mayExit(1, "this sidecar exits if its join is refused, because its pod has been deleted");
-        variants.put("0.5.0", released);
+        variants.put("0.6.0", released);
         variants.put("this build", useSidecar(""));
         variants.put("without waiting", timer.pod(true, "groupmembership.io/wait-for-sidecar: 'false'"));
     }

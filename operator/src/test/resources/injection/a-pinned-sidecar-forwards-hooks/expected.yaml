@@ -6,7 +6,7 @@
   value: "7118,7119"
 - op: replace
   path: /metadata/annotations/groupmembership.io~1injected
-  value: mirror.example:5000/sidecar:0.3.0
+  value: mirror.example:5000/sidecar:0.6.0
 - op: replace
   path: /metadata/annotations/traffic.sidecar.istio.io~1excludeInboundPorts
   value: "7118,7119"
@@ -35,6 +35,22 @@
   - /.groupmembership/gm-launcher
   - --port
   - "7117"
+  - --with
+  - "5"
+  - --probe
+  - "7119"
+  - /probes/app/start
+  - "0"
+  - /ready
+  - --with
+  - "7"
+  - --hook
+  - "7119"
+  - /probes/app/prestop
+  - "0"
+  - sh
+  - -c
+  - flush $$(date)
   - --
   - /web
 - op: add
@@ -47,6 +63,11 @@
     preStop:
       exec:
         command:
+        - /.groupmembership/gm-launcher
+        - --hook
+        - "7119"
+        - /probes/app/prestop
+        - "0"
         - sh
         - -c
         - flush $(date)
@@ -74,8 +95,14 @@
     name: proxy
     image: shop/proxy:1
     livenessProbe:
-      tcpSocket:
-        port: 8080
+      httpGet:
+        path: /probes/proxy/liveness
+        port: 7119
+      timeoutSeconds: 3
+    volumeMounts:
+    - mountPath: /.groupmembership
+      name: groupmembership-launcher
+      readOnly: true
 - op: add
   path: /spec/containers/2
   value:
@@ -101,7 +128,7 @@
   path: /spec/initContainers/0/env/17
   value:
     name: GM_FORWARD_PROBES
-    value: "[{\"container\":\"app\",\"kind\":\"readiness\",\"delay\":0,\"period\":10,\"timeout\":1,\"successes\":1,\"failures\":3}]"
+    value: "[{\"container\":\"app\",\"kind\":\"readiness\",\"delay\":0,\"period\":10,\"timeout\":1,\"successes\":1,\"failures\":3},{\"container\":\"proxy\",\"kind\":\"liveness\",\"scheme\":\"tcp\",\"port\":8080,\"delay\":0,\"period\":10,\"timeout\":1,\"successes\":1,\"failures\":3,\"optional\":true}]"
 - op: add
   path: /spec/initContainers/0/env/18
   value:
@@ -110,28 +137,33 @@
 - op: add
   path: /spec/initContainers/0/env/19
   value:
+    name: GM_FORWARD_HOOKS
+    value: "[{\"container\":\"app\",\"kind\":\"prestop\",\"delay\":0,\"period\":10,\"timeout\":86400,\"successes\":1,\"failures\":3}]"
+- op: add
+  path: /spec/initContainers/0/env/20
+  value:
     name: GM_TRIAL
     value: 10s
 - op: add
-  path: /spec/initContainers/0/env/20
+  path: /spec/initContainers/0/env/21
   value:
     name: GM_TRIAL_FILE
     value: /var/run/groupmembership-trial/state
 - op: add
-  path: /spec/initContainers/0/env/21
+  path: /spec/initContainers/0/env/22
   value:
     name: GM_STOP_GRACE
     value: 30s
 - op: replace
   path: /spec/initContainers/0/image
-  value: mirror.example:5000/sidecar:0.3.0
+  value: mirror.example:5000/sidecar:0.6.0
 - op: replace
   path: /spec/initContainers/0/imagePullPolicy
   value: IfNotPresent
-- op: replace
+- op: add
   path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
   value: --install
-- op: replace
+- op: add
   path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
   value: /.groupmembership/gm-launcher
 - op: add
@@ -155,15 +187,6 @@
       port: 7118
     periodSeconds: 2
     timeoutSeconds: 2
-- op: add
-  path: /spec/initContainers/0/startupProbe
-  value:
-    failureThreshold: 2147483647
-    httpGet:
-      path: /healthz
-      port: 7118
-    periodSeconds: 1
-    timeoutSeconds: 1
 - op: add
   path: /spec/volumes/1
   value:

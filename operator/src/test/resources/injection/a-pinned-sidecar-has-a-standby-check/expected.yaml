@@ -6,10 +6,13 @@
   value: jobs
 - op: replace
   path: /metadata/annotations/groupmembership.io~1injected
-  value: mirror.example:5000/sidecar:0.3.0
+  value: mirror.example:5000/sidecar:0.6.0
 - op: add
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
+- op: add
+  path: /metadata/annotations/groupmembership.io~1standby-check
+  value: http://127.0.0.1:8080/synced
 - op: replace
   path: /spec/containers/0/image
   value: shop/worker:1
@@ -22,12 +25,7 @@
   - --port
   - "7117"
   - --
-  - /worker
-- op: add
-  path: /spec/containers/0/args
-  value:
-  - --queue
-  - orders
+  - /promote
 - op: add
   path: /spec/containers/0/volumeMounts
   value:
@@ -50,16 +48,21 @@
   value:
     name: GM_LAUNCHERS
     value: "1"
+- op: add
+  path: /spec/initContainers/0/env/17
+  value:
+    name: GM_STANDBY_CHECK
+    value: http://127.0.0.1:8080/synced
 - op: replace
   path: /spec/initContainers/0/image
-  value: mirror.example:5000/sidecar:0.3.0
+  value: mirror.example:5000/sidecar:0.6.0
 - op: replace
   path: /spec/initContainers/0/imagePullPolicy
   value: IfNotPresent
-- op: replace
+- op: add
   path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
   value: --install
-- op: replace
+- op: add
   path: /spec/initContainers/0/lifecycle/postStart/exec/command/2
   value: /.groupmembership/gm-launcher
 - op: add

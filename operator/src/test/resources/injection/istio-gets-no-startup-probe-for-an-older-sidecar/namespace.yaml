@@ -1,7 +1,0 @@
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: shop
-  labels:
-    kubernetes.io/metadata.name: shop
-    istio-injection: enabled

@@ -1,9 +1,0 @@
-apiVersion: groupmembership.io/v1alpha1
-kind: GroupMembershipCluster
-metadata:
-  name: main
-  namespace: shop
-spec: {sidecar: {image: "mirror.example:5000/sidecar:0.3.0"}}
-status:
-  conditions:
-    - {type: Ready, status: "True", reason: AllNodesReady, message: "", lastTransitionTime: "2026-01-01T00:00:00Z"}
