@@ -24,10 +24,10 @@ class ArchitectureTest {
 
     /** All packages, the lowest first. */
     private static final String[] LAYERS = {
+        "..rules.promise",
         "..rules.settings",
         "..rules.output",
         "..rules.timing",
-        "..rules.promise",
         "..rules.lease",
         "..rules.context",
         "..rules.application",
