@@ -12,13 +12,16 @@ import java.nio.charset.StandardCharsets;
 public final class SavedText {
     private SavedText() {}
 
-    /** @throws IOException if it is not valid UTF-8 */
+    /** @throws IOException if it is not valid UTF-8, or has a NUL, which no text has */
     public static String utf8(byte[] bytes) throws IOException {
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
+            if (text.indexOf('\0') >= 0) {
+                throw new CharacterCodingException();
+            }
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
             throw new IOException("it is not UTF-8: save it as UTF-8", e);

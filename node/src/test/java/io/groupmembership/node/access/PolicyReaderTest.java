@@ -151,16 +151,10 @@ class PolicyReaderTest {
         Path file = directory.resolve("policy.yaml");
         Path lastGood = directory.resolve("last-good");
 
-        // as PowerShell saves it
-        Files.writeString(file, "\uFEFF" + POLICY, StandardCharsets.UTF_16LE);
-        assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
-                .withMessage("gm.policy-file " + file + ": it is not UTF-8: save it as UTF-8");
-
         Files.writeString(file, POLICY, StandardCharsets.UTF_16LE);
         assertThatExceptionOfType(PolicyException.class)
                 .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
-                .withMessageContaining("special characters are not allowed");
+                .withMessage("gm.policy-file " + file + ": it is not UTF-8: save it as UTF-8");
 
         Files.writeString(file, "tokens:\n- name: a\n  groups: []\n  sha256: abc\n");
         assertThatExceptionOfType(PolicyException.class)
