@@ -68,11 +68,14 @@ public final class ApiErrors {
         return new CliFailure(ExitCode.UNAVAILABLE, server + " received the request but did not answer in time.");
     }
 
+    /** Returns the failure's line without a node's advice about a header, which users of gm don't set. */
+    public static String withoutHeaderAdvice(CliFailure failure) {
+        return failure.line().replace("; it may still take effect: send it again with the same Idempotency-Key", "");
+    }
+
     /** Adds to the failure of a write that one of its attempts may take effect. */
     static CliFailure unknownOutcome(CliFailure last, Request write) {
-        // a node's own advice names the header, not the option
-        String reason =
-                last.line().replace("; it may still take effect: send it again with the same Idempotency-Key", "");
+        String reason = withoutHeaderAdvice(last);
         String line = reason + (reason.endsWith(".") ? "" : ".") + " It may have been applied";
         return new CliFailure(ExitCode.UNAVAILABLE, CliFailure.Kind.OTHER, line, write.idempotencyKey());
     }

@@ -203,8 +203,7 @@ final class ChangeExecutor {
             isOutcomeUnknown = false;
             return true;
         }
-        Optional<String> refusal =
-                answer.map(refused -> ApiErrors.toFailure(refused).line());
+        Optional<String> refusal = answer.map(ApiErrors::toFailure).map(ApiErrors::withoutHeaderAdvice);
         // this may be the same change, from a run that has timed out
         boolean inProgress =
                 refusal.filter(line -> line.startsWith(IN_PROGRESS)).isPresent();

@@ -307,8 +307,8 @@ public final class RaftNode implements Replica {
             return;
         }
         warnings.refresh();
-        committedIncarnation.saveIfHigher(holder.read(MembershipState::lastIncarnation));
         division().ifPresent(volumeSupervisor::saveWatermark);
+        committedIncarnation.saveIfHigher(holder.read(MembershipState::lastIncarnation));
         division().filter(_ -> caughtUp).ifPresent(admission::completeIfAdmitted);
     }
 

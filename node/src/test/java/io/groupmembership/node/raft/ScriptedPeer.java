@@ -28,7 +28,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.util.MD5FileUtil;
 
 /** Plays a leader or a candidate towards a real node, over a connection of its own. Each reply has a timeout. */
-final class ScriptedPeer implements AutoCloseable {
+public final class ScriptedPeer implements AutoCloseable {
     /** Not one of the node's threads, which a request may block. */
     private static final EventLoopGroup THREAD =
             new NioEventLoopGroup(1, Thread.ofPlatform().daemon().factory());
@@ -37,7 +37,7 @@ final class ScriptedPeer implements AutoCloseable {
     private final LeaderRequests requests;
     private final ManagedChannel channel;
 
-    ScriptedPeer(String peerId, RaftNode node) {
+    public ScriptedPeer(String peerId, RaftNode node) {
         this.node = node;
         this.requests =
                 new LeaderRequests(RaftPeerId.valueOf(peerId), node.division().orElseThrow());
@@ -61,7 +61,7 @@ final class ScriptedPeer implements AutoCloseable {
     }
 
     /** Builds the snapshot of an empty state, in one chunk. */
-    InstallSnapshotRequestProto snapshot(long term, TermIndex last) throws IOException {
+    public InstallSnapshotRequestProto snapshot(long term, TermIndex last) throws IOException {
         ByteString.Output bytes = ByteString.newOutput();
         SnapshotCodec.write(new MembershipState(node.read(MembershipState::clusterId)), bytes);
         ByteString data = bytes.toByteString();
@@ -81,11 +81,11 @@ final class ScriptedPeer implements AutoCloseable {
                 .build();
     }
 
-    CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request) {
+    public CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request) {
         return sendOnNewStream(stub()::appendEntries, request.build());
     }
 
-    CompletableFuture<InstallSnapshotReplyProto> send(InstallSnapshotRequestProto chunk) {
+    public CompletableFuture<InstallSnapshotReplyProto> send(InstallSnapshotRequestProto chunk) {
         return sendOnNewStream(stub()::installSnapshot, chunk);
     }
 

@@ -64,10 +64,12 @@ class VolumePatchesTest {
     @Test
     void aStartDeletesTheTemporaryFileOfAnInterruptedWrite() throws Exception {
         Path leftover = DurableFile.createTemporary(volume.file("raft\\.started"));
+        Path inStorage = DurableFile.createTemporary(volume.file("raft-meta\\.conf"));
 
         runAndAssertAllKeys();
 
         assertThat(leftover).doesNotExist();
+        assertThat(inStorage).doesNotExist();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.groupmembership.protocol.files;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +43,13 @@ public final class DurableFile {
     /** Creates an empty file beside this one, under a new name. The caller must move or delete it. */
     public static Path createTemporary(Path file, FileAttribute<?>... attributes) throws IOException {
         String random = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
-        return Files.createFile(
-                file.resolveSibling(file.getFileName() + ".gm-" + random + TEMPORARY_SUFFIX), attributes);
+        try {
+            return Files.createFile(
+                    file.resolveSibling(file.getFileName() + ".gm-" + random + TEMPORARY_SUFFIX), attributes);
+        } catch (AccessDeniedException e) {
+            // the random name would tell the user nothing
+            throw new AccessDeniedException(String.valueOf(file.toAbsolutePath().getParent()));
+        }
     }
 
     /** Whether an interrupted write may have left this file, in any release. */

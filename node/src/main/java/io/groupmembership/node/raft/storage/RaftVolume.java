@@ -64,6 +64,7 @@ public final class RaftVolume {
         last = before.orElse(last);
         if (Files.exists(current.resolve(VoteFile.NAME))) {
             List<LogSegment> log = new VolumeCheck(identity.nodeId(), group, last).run();
+            DurableFile.deleteLeftovers(current);
             new AddressMigration(identity, group).migrateOrWarn(log);
             // a new address changes the watermark
             last = readWatermark().orElse(last);

@@ -9,6 +9,7 @@ import io.groupmembership.node.raft.HeldFlushes;
 import io.groupmembership.node.raft.LeaderRequests;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.RaftPeers;
+import io.groupmembership.node.raft.ScriptedPeer;
 import io.groupmembership.node.raft.TestCluster;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
@@ -22,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -36,6 +36,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -69,6 +70,7 @@ class JoiningNodePatchTest {
     private RaftNode joiner;
     private RaftServer.Division division;
     private RaftPeer self;
+    private ScriptedPeer leader;
     private ManagedChannel channel;
 
     @BeforeEach
@@ -102,6 +104,7 @@ class JoiningNodePatchTest {
         joiner.start();
         division = joiner.division().orElseThrow();
         self = RaftPeers.peer(identity.self());
+        leader = new ScriptedPeer(LEADER.getId().toString(), joiner);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", identity.self().peerPort())
                 .usePlaintext()
                 .build();
@@ -109,6 +112,7 @@ class JoiningNodePatchTest {
 
     @AfterEach
     void stop() {
+        leader.close();
         channel.shutdownNow();
         joiner.stop(Duration.ofMillis(200));
     }
@@ -207,7 +211,7 @@ class JoiningNodePatchTest {
 
     @ParameterizedTest
     @CsvSource({"deposed, 2, -1", "delayed, 1, 1"})
-    void aLatePartOfASnapshotDoesNotChangeItsConfiguration(String leader, long term, long committed) throws Exception {
+    void aLatePartOfASnapshotDoesNotChangeItsConfiguration(String kind, long term, long committed) throws Exception {
         assertThat(send(configuration(1, LEADER, self))).isEqualTo(AppendResult.SUCCESS);
         assertThat(send(after(1).setLeaderTerm(term).setLeaderCommit(committed)))
                 .isEqualTo(AppendResult.SUCCESS);
@@ -215,7 +219,7 @@ class JoiningNodePatchTest {
         sendFirstChunk(TERM, 0);
 
         assertThat(division.getRaftConf().getCurrentPeers())
-                .as("after a part from a %s leader", leader)
+                .as("after a part from a %s leader", kind)
                 .hasSize(2);
     }
 
@@ -274,6 +278,21 @@ class JoiningNodePatchTest {
 
         assertThat(division.getRaftConf().getCurrentPeers()).hasSize(2);
         assertThat(TransportHooks.of(division).isJoining()).isTrue();
+    }
+
+    @Test
+    void aSnapshotThatCoversItsAdmissionAdmitsItWithTheLastChunk() throws Exception {
+        InstallSnapshotRequestProto.Builder last = leader.snapshot(TERM, TermIndex.valueOf(TERM, 20)).toBuilder()
+                .setLastRaftConfigurationLogEntryProto(
+                        configuration(19, LEADER, self).getEntries(0));
+        InstallSnapshotRequestProto.Builder first = last.clone();
+        first.getSnapshotChunkBuilder().clearFileChunks().setDone(false);
+        last.getSnapshotChunkBuilder().setRequestIndex(1);
+
+        assertThat(leader.send(first.build()).get().getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+        assertThat(TransportHooks.of(division).isJoining()).isTrue();
+        assertThat(leader.send(last.build()).get().getResult()).isEqualTo(InstallSnapshotResult.SUCCESS);
+        assertThat(TransportHooks.of(division).isJoining()).isFalse();
     }
 
     @Test
@@ -376,14 +395,7 @@ class JoiningNodePatchTest {
     }
 
     private AppendResult send(AppendEntriesRequestProto.Builder request) throws Exception {
-        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
-        StreamObserver<AppendEntriesRequestProto> requests =
-                RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(completing(reply));
-        requests.onNext(request.build());
-        AppendResult result =
-                reply.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).getResult();
-        requests.onCompleted();
-        return result;
+        return leader.send(request).get().getResult();
     }
 
     private static <A> StreamObserver<A> completing(CompletableFuture<A> reply) {
