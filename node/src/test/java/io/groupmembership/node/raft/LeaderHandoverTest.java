@@ -72,26 +72,49 @@ class LeaderHandoverTest {
             Runnable transfer = () -> {
                 var _ = TestCluster.administrator(leader).transferLeadership(transferee);
             };
-            Thread closing = Thread.ofPlatform().daemon().start(() -> {
-                synchronized (division) {
-                    Thread.ofPlatform().daemon().start(transfer);
-                    await().until(LeaderHandoverTest::isATransferBlocked);
-                    division.close();
-                }
-            });
-
-            boolean hasClosed = closing.join(TestCluster.TIMEOUT);
-            closing.interrupt();
-
-            assertThat(hasClosed).as("the division has closed").isTrue();
-            assertThat(division.getInfo().isAlive()).isFalse();
+            assertClosesUnderItsLock(
+                    division, () -> Thread.ofPlatform().daemon().start(transfer), "transferLeadershipAsync");
         }
     }
 
-    private static boolean isATransferBlocked() {
+    @Test
+    void aDivisionClosesUnderItsLockAlthoughAnAppenderNeedsThatForASnapshot() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+            RaftServer.Division division =
+                    awaitLeaderOfReadyNodes(cluster).division().orElseThrow();
+            // an appender takes the lock like this to build a chunk
+            Runnable needLock =
+                    () -> CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (_, _, _) -> {
+                        synchronized (division) {
+                            return false;
+                        }
+                    });
+
+            assertClosesUnderItsLock(division, needLock, "LogAppenderDaemon.run");
+        }
+    }
+
+    /** Closes the division once a thread waits for its lock within the named method. */
+    private static void assertClosesUnderItsLock(RaftServer.Division division, Runnable needLock, String method)
+            throws InterruptedException {
+        Thread closing = Thread.ofPlatform().daemon().start(() -> {
+            synchronized (division) {
+                needLock.run();
+                await().until(() -> isBlockedIn(method));
+                division.close();
+            }
+        });
+
+        boolean hasClosed = closing.join(TestCluster.TIMEOUT);
+        closing.interrupt();
+        assertThat(hasClosed).as("the division has closed").isTrue();
+        assertThat(division.getInfo().isAlive()).isFalse();
+    }
+
+    private static boolean isBlockedIn(String method) {
         return Thread.getAllStackTraces().entrySet().stream()
                 .anyMatch(thread -> thread.getKey().getState() == Thread.State.BLOCKED
-                        && Arrays.toString(thread.getValue()).contains("transferLeadershipAsync"));
+                        && Arrays.toString(thread.getValue()).contains(method));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.groupmembership.node.raft.ratis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -14,6 +15,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * snapshots to {@link SnapshotSender}.
  */
 final class PatchedAppender extends GrpcLogAppender {
+    private static final long STOP_TIMEOUT_MILLIS = 1_000;
+
     private static final Duration CONNECTION_CHECK_INTERVAL = Duration.ofMillis(500);
 
     /** The maximum time that an entry waits for the reply to earlier ones, which may be slow if nodes are far apart. */
@@ -76,6 +80,20 @@ final class PatchedAppender extends GrpcLogAppender {
             reconnecting.interrupt();
             urgency.removeListener(wake);
         }
+    }
+
+    /**
+     * Limits the wait of a leader that has removed itself. It closes under the division's lock, which this appender
+     * needs for each chunk of a snapshot. Once it has the lock, the appender sees that it was stopped, and sends nothing.
+     */
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
+        boolean closesUnderLock =
+                Thread.holdsLock(getServer()) && !getServer().getInfo().isAlive();
+        return closesUnderLock
+                ? stopped.copy().completeOnTimeout(LifeCycle.State.CLOSING, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                : stopped;
     }
 
     /** Ratis calls this for each entry, answer and commit. */
