@@ -127,11 +127,25 @@ final class ConfigurationFile {
                 .filter(bytes -> summarize(bytes)
                         .filter(found -> found.checksum() == watermark.configurationChecksum())
                         .isPresent());
-        if (inLog.isEmpty()) {
-            throw damaged.apply(file + " is not what this node had written, and may name the wrong peers");
+        if (inLog.isPresent()) {
+            LOG.warn("{} was damaged, and was restored from the log", file);
+        } else if (now.isPresent() && now.get().index() > snapshotIndex) {
+            inLog = originalInLog(log);
         }
-        LOG.warn("{} was damaged, and was restored from the log", file);
-        DurableFile.replace(file, inLog.get());
+        DurableFile.replace(
+                file,
+                inLog.orElseThrow(() ->
+                        damaged.apply(file + " is not what this node had written, and may name the wrong peers")));
+    }
+
+    /**
+     * Returns the log entry that the file is a copy of. A snapshot brings the leader's latest configuration, without its
+     * term. The node then receives and applies the entries up to that one, so the file can even go back.
+     */
+    private Optional<byte[]> originalInLog(List<LogSegment> log) throws IOException {
+        byte[] bytes = bytes().orElseThrow();
+        LogEntryProto own = LogEntryProto.parseFrom(bytes);
+        return inLog(log, own.getIndex()).filter(original -> own.getTerm() == 0 || Arrays.equals(original, bytes));
     }
 
     /**

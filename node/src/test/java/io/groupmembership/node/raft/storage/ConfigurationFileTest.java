@@ -76,6 +76,33 @@ class ConfigurationFileTest {
         assertThatCode(() -> check(old, AT_20, List.of(), 25)).doesNotThrowAnyException();
     }
 
+    /** The node applies the entries after a snapshot, and so rewrites the file with an earlier configuration. */
+    @Test
+    void aFileThatTheLogHasReplacedSinceASnapshotIsAccepted() throws IOException {
+        Watermark ofSnapshot = noted(withoutTerm(AT_20));
+
+        assertThatCode(() -> check(ofSnapshot, AT_10, logUpTo(30, AT_10, AT_20), 5))
+                .doesNotThrowAnyException();
+        assertThatCode(() -> check(ofSnapshot, AT_10, logUpTo(15, AT_10), 5)).doesNotThrowAnyException();
+        // the snapshot may cover later configurations
+        assertThatExceptionOfType(DamagedDataException.class)
+                .isThrownBy(() -> check(ofSnapshot, AT_10, logUpTo(15, AT_10), 25));
+    }
+
+    @Test
+    void aSnapshotsCopyOfAnEntryThatHasArrivedSinceIsReplacedByThatEntry() throws IOException {
+        check(Watermark.initial("node-1.a"), withoutTerm(AT_20), logUpTo(30, AT_20), 15);
+
+        assertThat(current.resolve(ConfigurationFile.NAME)).hasBinaryContent(AT_20);
+    }
+
+    private static byte[] withoutTerm(byte[] configuration) throws IOException {
+        return LogEntryProto.parseFrom(configuration).toBuilder()
+                .clearTerm()
+                .build()
+                .toByteArray();
+    }
+
     @Test
     void aFileThatContradictsTheLogCountsAsDamaged() throws IOException {
         Watermark old = noted(AT_10);
