@@ -1,11 +1,11 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.detection.LastChangeIndex;
-import io.groupmembership.sidecar.rules.membership.StreamLag;
 import io.groupmembership.sidecar.rules.promise.Candidacy;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Goodbye;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.promise.Promises;
+import io.groupmembership.sidecar.rules.timing.StreamLag;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -12,7 +12,7 @@ import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.MemberHeartbeat;
 import io.groupmembership.protocol.lease.NodeLease;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
-import io.groupmembership.sidecar.rules.membership.StreamLag;
+import io.groupmembership.sidecar.rules.timing.StreamLag;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;

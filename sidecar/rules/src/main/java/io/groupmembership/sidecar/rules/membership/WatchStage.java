@@ -8,6 +8,7 @@ import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import io.groupmembership.sidecar.rules.timing.Backoff;
 import io.groupmembership.sidecar.rules.timing.RequestSlot;
+import io.groupmembership.sidecar.rules.timing.StreamLag;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,4 +1,4 @@
-package io.groupmembership.sidecar.rules.membership;
+package io.groupmembership.sidecar.rules.timing;
 
 import io.groupmembership.protocol.lease.OwnState;
 import java.util.OptionalLong;

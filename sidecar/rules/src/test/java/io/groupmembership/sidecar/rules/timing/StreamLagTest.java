@@ -1,4 +1,4 @@
-package io.groupmembership.sidecar.rules.membership;
+package io.groupmembership.sidecar.rules.timing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
