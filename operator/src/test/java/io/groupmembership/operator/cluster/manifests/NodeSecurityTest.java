@@ -56,12 +56,6 @@ class NodeSecurityTest {
                 .singleElement()
                 .satisfies(
                         volume -> assertThat(volume.getSecret().getSecretName()).isEqualTo("main-node-tls"));
-        assertThat(pod.getContainers()
-                        .getFirst()
-                        .getReadinessProbe()
-                        .getHttpGet()
-                        .getScheme())
-                .isEqualTo("HTTPS");
         assertThat(pod.getServiceAccountName()).isEqualTo("main-node");
         assertThat(pod.getContainers().getFirst().getVolumeMounts())
                 .extracting(VolumeMount::getName)
@@ -80,12 +74,20 @@ class NodeSecurityTest {
                 .extracting(Volume::getName)
                 .contains("kubernetes")
                 .doesNotContain("tls");
-        assertThat(pod.getContainers()
-                        .getFirst()
-                        .getReadinessProbe()
-                        .getHttpGet()
-                        .getScheme())
+    }
+
+    @Test
+    void withoutAHealthPortTheProbesUseTheTransportOfTheClients() {
+        Security plain = new Security(Security.Transport.PLAIN, Security.Access.OPEN, null, null);
+
+        assertThat(schemeWithoutHealthPort(new ClusterSpecBuilder())).isEqualTo("HTTPS");
+        assertThat(schemeWithoutHealthPort(new ClusterSpecBuilder().security(plain)))
                 .isEqualTo("HTTP");
+    }
+
+    private String schemeWithoutHealthPort(ClusterSpecBuilder spec) {
+        PodSpec pod = pod(spec.env(List.of(new EnvVar("GM_HEALTH_PORT", "", null))));
+        return pod.getContainers().getFirst().getReadinessProbe().getHttpGet().getScheme();
     }
 
     @Test
