@@ -382,7 +382,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
 
     /**
      * Flushes the configuration. At this point Ratis has saved it. Ratis calls this when it applies the entry, and with
-     * the leader's latest configuration after each chunk of a snapshot.
+     * the leader's configuration after each chunk of a snapshot.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {

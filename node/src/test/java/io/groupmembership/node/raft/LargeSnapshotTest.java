@@ -3,6 +3,13 @@ package io.groupmembership.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import java.util.concurrent.CompletableFuture;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.kv.KvCondition;
@@ -28,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LargeSnapshotTest {
     private static final int KEYS = 40;
+    private static final String INSTALL_SNAPSHOT = "RaftServerImpl.installSnapshot";
 
     private TestCluster cluster;
     private String behind;
@@ -45,6 +53,7 @@ class LargeSnapshotTest {
 
     @AfterEach
     void close() {
+        CodeInjectionForTesting.remove(INSTALL_SNAPSHOT);
         cluster.close();
     }
 
@@ -80,6 +89,45 @@ class LargeSnapshotTest {
                     .isEqualTo(value(rounds));
             assertThat(cluster.exits()).isEmpty();
         }
+    }
+
+    @Test
+    void aSnapshotCarriesNoUncommittedConfiguration() throws IOException {
+        // given a change that can't be committed without the follower that is behind
+        writeUntilTheLogIsPurged();
+        RaftNode leader = cluster.node(cluster.leader());
+        RaftServer.Division division = leader.division().orElseThrow();
+        String leaving = cluster.member(cluster.follower()).peerId();
+        List<RaftPeer> staying = division.getRaftConf().getCurrentPeers().stream()
+                .filter(peer -> !peer.getId().toString().equals(leaving))
+                .toList();
+        var _ = leader.server()
+                .orElseThrow()
+                .setConfigurationAsync(new SetConfigurationRequest(
+                        ClientId.randomId(),
+                        division.getId(),
+                        division.getGroup().getGroupId(),
+                        1,
+                        SetConfigurationRequest.Arguments.newBuilder()
+                                .setServersInNewConf(staying)
+                                .build()));
+        await().until(() -> !division.getRaftConf().getPreviousPeers().isEmpty());
+        CompletableFuture<LogEntryProto> sent = new CompletableFuture<>();
+        CodeInjectionForTesting.put(INSTALL_SNAPSHOT, (_, _, arguments) -> {
+            sent.complete(((InstallSnapshotRequestProto) arguments[0]).getLastRaftConfigurationLogEntryProto());
+            return false;
+        });
+
+        // when
+        cluster.start(behind);
+
+        // then
+        assertThat(sent).succeedsWithin(TestCluster.TIMEOUT);
+        assertThat(sent.join().getConfigurationEntry().getPeersList())
+                .as("the peers that came with the snapshot")
+                .hasSize(3);
+        await().atMost(TestCluster.TIMEOUT)
+                .until(() -> division(behind).getRaftConf().getAllPeers().size() == 2);
     }
 
     /** Returns how often each key was written. That takes far fewer entries than Ratis alone would keep. */

@@ -1,5 +1,9 @@
 package io.groupmembership.node.raft.ratis;
 
+import org.apache.ratis.server.storage.RaftStorageImpl;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import java.util.Optional;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -83,6 +87,7 @@ final class SnapshotSender {
 
     /** Returns once the follower has the snapshot, or all entries in it. */
     private void send(SnapshotInfo snapshot) throws IOException, InterruptedException {
+        Optional<LogEntryProto> configuration = appliedConfiguration();
         Replies replies = new Replies();
         StreamObserver<InstallSnapshotRequestProto> stream =
                 RatisInternals.connection(appender).installSnapshot(replies);
@@ -93,12 +98,13 @@ final class SnapshotSender {
             int inFlight = 0;
             do {
                 for (; inFlight < MAX_CHUNKS_IN_FLIGHT && chunks.hasNext(); inFlight++) {
-                    InstallSnapshotRequestProto chunk = chunks.next();
+                    InstallSnapshotRequestProto.Builder chunk = chunks.next().toBuilder();
+                    configuration.ifPresent(chunk::setLastRaftConfigurationLogEntryProto);
                     // checked last: a chunk names the present term, in which another node may lead
                     if (!appender.isRunning()) {
                         throw new IOException("this node no longer sends to it");
                     }
-                    stream.onNext(chunk);
+                    stream.onNext(chunk.build());
                     appender.getFollower().updateLastRpcSendTime(false);
                 }
                 inFlight--;
@@ -111,6 +117,16 @@ final class SnapshotSender {
             // Ratis closes the file only at its end
             chunks.forEachRemaining(_ -> {});
         }
+    }
+
+    /**
+     * Returns the configuration that this node has applied last, if any. Ratis would send its latest one, which the next
+     * leader may replace, and the follower would save that as committed.
+     */
+    private Optional<LogEntryProto> appliedConfiguration() throws IOException {
+        RaftStorageImpl storage = (RaftStorageImpl) appender.getServer().getRaftStorage();
+        return Optional.ofNullable(storage.readRaftConfiguration())
+                .map(applied -> LogProtoUtils.toLogEntryProto(applied, null, applied.getLogEntryIndex()));
     }
 
     private boolean handleReply(InstallSnapshotReplyProto reply) throws IOException {

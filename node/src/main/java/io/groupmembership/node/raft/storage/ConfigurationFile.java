@@ -139,7 +139,7 @@ final class ConfigurationFile {
     }
 
     /**
-     * Returns the log entry that the file is a copy of. A snapshot brings the leader's latest configuration, without its
+     * Returns the log entry that the file is a copy of. A snapshot brings the leader's configuration, without its
      * term. The node then receives and applies the entries up to that one, so the file can even go back.
      */
     private Optional<byte[]> originalInLog(List<LogSegment> log) throws IOException {
@@ -150,7 +150,7 @@ final class ConfigurationFile {
 
     /**
      * Whether the file is newer than the watermark. Then its configuration is in the log, or came with the first chunk
-     * of a snapshot: in that case it is the leader's latest one, and may be newer than the snapshot.
+     * of a snapshot: in that case it is the leader's, and may be newer than the snapshot.
      */
     private boolean isLater(Optional<Summary> now, Watermark watermark, List<LogSegment> log, long snapshotIndex)
             throws IOException {
