@@ -12,7 +12,7 @@
     <image.source/>
     <!-- false: no AOT caches, so no training -->
     <image.cache>true</image.cache>
-    <!-- earlier releases pushed with this; any other value is refused -->
+    <!-- any other value is refused, because only gm push pushes -->
     <image.registry>none</image.registry>
   </properties>
   <dependencies>

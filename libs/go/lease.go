@@ -44,7 +44,7 @@ func (l *Lease) Run(ctx context.Context, work Work) error {
 	// the count outlasts a term, so the lead moves less and less often if the work fails everywhere
 	h.failures, h.keepsFailing = &failures{}, func(term *Term) {
 		slog.Error("groupmembership: resigning the lead, because the work keeps failing", "token", term.Token)
-		_ = h.send("POST", fmt.Sprint("&failed=", term.Token)) // older agents and nodes refuse the report
+		_ = h.send("POST", fmt.Sprint("&failed=", term.Token)) // the failure is in the log anyway
 		if err := l.Resign(); err != nil {
 			slog.Error("groupmembership: can't resign", "error", err)
 		}
@@ -113,7 +113,7 @@ func (l *Lease) read(ctx context.Context, h *holder, target string) error {
 		}
 		next.receipt = self.Acknowledge
 		if self.Leader {
-			next.tokens[0] = cmp.Or(self.Token, self.Incarnation)
+			next.tokens[0] = self.Token
 		}
 		h.take(next)
 		if events++; events > 1 && !precise {
@@ -127,6 +127,5 @@ type selfAnswer struct {
 	leaseFields
 	Leader           bool
 	Token            int64
-	Incarnation      int64 // the token's name in older agents
 	Job, Acknowledge string
 }

@@ -71,7 +71,7 @@ class Lease(Holder):
 
     def _keeps_failing(self, term: Term) -> None:
         log.error("resigning the lead with token %d, because the work keeps failing", term.token)
-        with suppress(AgentError):  # older agents and nodes refuse the report
+        with suppress(AgentError):  # the failure is in the log anyway
             self._send("POST", f"failed={term.token}")
         try:
             self.resign()
@@ -105,8 +105,7 @@ class Lease(Holder):
     def _tokens(self, one: Any) -> dict[int, int]:
         if one.get("job") != self._job:
             raise NoJobsError(f"the job {self._job} can't run: upgrade the agent to 0.4.0 or newer")
-        # "incarnation" is the token's name in older agents
-        return {0: int(one.get("token") or one["incarnation"])} if one["leader"] else {}
+        return {0: int(one["token"])} if one["leader"] else {}
 
     def _confirm(self, receipt: str, stopping: list[int]) -> None:
         if not stopping and receipt != self._done:

@@ -11,7 +11,7 @@ export function memberState(member, leader, isUnavailable, isSilent) {
   const leads = member.memberId === leader;
   if (member.drained) return 'drained';
   if (member.fit === false) return 'not ready';
-  // older nodes mark no standbys, but only a standby stays in line for the lead while it is not ready
+  // a standby that joined below format level 8 is not marked, but only a standby stays in line for the lead while it is not ready
   const isStandby = member.standby || (member.ready === false && (member.leadOrder ?? 0) > 0);
   if (isStandby && !leads) return 'standing by';
   if (member.ready === false) return 'not ready';

@@ -53,7 +53,7 @@ export class Terms {
         reason: term.end?.reason ?? '',
         why: term.end?.why ?? '',
       }));
-      known.problem = answer.recorded ? null : 'The record begins at format level 8: gm nodes complete-upgrade';
+      known.problem = null;
     } catch (problem) {
       known.problem = `Unknown: ${/** @type {Error} */ (problem).message}`;
     }

@@ -1,7 +1,7 @@
 package io.groupmembership.cli;
 
+import io.groupmembership.protocol.Release;
 import io.groupmembership.cli.show.OutputOption;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,8 +22,7 @@ final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String version =
-                Objects.requireNonNullElse(VersionCommand.class.getPackage().getImplementationVersion(), "unpackaged");
+        String version = Release.VERSION;
         String home = System.getProperty("java.home");
         output.print(
                 invocation,

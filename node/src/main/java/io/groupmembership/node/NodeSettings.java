@@ -82,7 +82,7 @@ public interface NodeSettings {
 
     /**
      * The highest format level that the cluster may rise to, so that an upgrade can be rolled back. One node with this
-     * setting holds the whole cluster. It does not lower a level that was reached.
+     * setting holds the whole cluster. It does not lower a level that was reached. A value below 8 counts as 8.
      */
     OptionalInt maxFormatLevel();
 

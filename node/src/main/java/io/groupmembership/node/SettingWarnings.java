@@ -1,5 +1,6 @@
 package io.groupmembership.node;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.protocol.HostPort;
 import java.time.Duration;
@@ -39,6 +40,12 @@ final class SettingWarnings {
         if (settings.requestTimeout().compareTo(MAX_REQUEST_TIMEOUT) > 0) {
             warnings.add("gm.request-timeout is " + settings.requestTimeout().toSeconds()
                     + " s, so clients wait that long for a node without a majority: lower it; the default is 5s");
+        }
+        int hold = settings.maxFormatLevel().orElse(FormatLevel.LATEST.number());
+        int floor = FormatLevel.FLOOR.number();
+        if (hold < floor) {
+            warnings.add("gm.max-format-level is " + hold + ", which counts as " + floor
+                    + ", the lowest level of this release: set it to " + floor + ", or remove it");
         }
         return warnings;
     }

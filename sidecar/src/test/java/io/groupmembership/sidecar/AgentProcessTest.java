@@ -60,7 +60,7 @@ class AgentProcessTest extends AgentProcesses {
         List<String> arguments = new ArrayList<>(List.of("--listen", "127.0.0.1:" + port, "--"));
         arguments.addAll(List.of(command));
         Process agent = member(arguments.toArray(String[]::new));
-        node.event("snapshot", 9, FakeNode.view(9, "a", "a", 17));
+        node.state(9, true);
         awaitSaid("leading payments/a token 17");
         awaitOutput("up");
         assertThat(self(port)).contains("\"leader\":true");
@@ -126,12 +126,12 @@ class AgentProcessTest extends AgentProcesses {
         int before = monitor.confirmed();
         // pings pile up meanwhile, and so does the news that the member is gone
         await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
-        node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
+        node.absent(3, "crashed");
         signal(agent, "CONT");
 
         await().atMost(Duration.ofSeconds(20)).until(() -> {
             // a fenced agent may open another stream, on which a real node would repeat the view
-            node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
+            node.absent(3, "crashed");
             return !stderr().linesWith("removed payments/a").isEmpty();
         });
         assertThat(monitor.confirmed()).isGreaterThanOrEqualTo(before);
@@ -319,7 +319,7 @@ class AgentProcessTest extends AgentProcesses {
         Process agent = member("--", "sh", "-c", "echo up; exec sleep 300");
         awaitOutput("up\n");
         List<ProcessHandle> children = agent.descendants().toList();
-        node.event("view", 4, FakeNode.change(4, "a", "a", 17, "replaced"));
+        node.absent(4, "replaced");
 
         assertThat(exitCode(agent)).isEqualTo(3);
         assertThat(children).isNotEmpty().noneMatch(ProcessHandle::isAlive);
@@ -330,7 +330,7 @@ class AgentProcessTest extends AgentProcesses {
     void aCommandRunsOnWhenItsMemberWasRemovedAndJoinsAgain() throws Exception {
         Process agent = member("--", "sh", "-c", "echo up; trap 'exit 9' TERM; while :; do sleep 0.05; done");
         awaitOutput("up\n");
-        node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
+        node.absent(3, "crashed");
         node.onJoinAdmit(18, 5);
         awaitSaid("admitted payments/a incarnation 18");
         confirmed(18, 50, 60_000);

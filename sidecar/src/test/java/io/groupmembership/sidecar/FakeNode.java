@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar;
 
+import io.groupmembership.protocol.lease.OwnState;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -182,10 +183,25 @@ public final class FakeNode implements AutoCloseable {
         return HostPort.parse(body.substring(at, body.indexOf('"', at)));
     }
 
-    public static String change(long view, String leader, String leftMember, long leftIncarnation, String reason) {
+    /** Sends the state of the member a, at the log position 10 × view. */
+    public void state(long view, boolean leads, boolean drained, boolean ready, long leadOrder) {
+        event(OwnState.EVENT, 0, ownState(view, leads, drained, ready, leadOrder));
+    }
+
+    public void state(long view, boolean leads) {
+        state(view, leads, false, true, 17);
+    }
+
+    public static String ownState(long view, boolean leads, boolean drained, boolean ready, long leadOrder) {
         return """
-                {"namespace":"default","group":"payments","view":%d,"leader":"%s","joined":[],\
-                "left":[{"memberId":"%s","incarnation":%d,"reason":"%s"}]}""".formatted(view, leader, leftMember, leftIncarnation, reason);
+                {"view":%d,"incarnation":17,"leads":%s,"drained":%s,"ready":%s,"leadOrder":%d,"later":[{}],"reason":null,\
+                "shards":{"position":%d,"count":0,"capacity":0,"kept":[],"recalled":[]}}"""
+                .formatted(view, leads, drained, ready, leadOrder, 10 * view);
+    }
+
+    /** Says that the member is not in this view. */
+    public void absent(long view, @Nullable String reason) {
+        event(OwnState.EVENT, 0, "{\"view\":%d,\"incarnation\":0,\"reason\":%s}".formatted(view, reason == null ? null : '"' + reason + '"'));
     }
 
     public static String view(long view, String leader, String memberId, long incarnation) {

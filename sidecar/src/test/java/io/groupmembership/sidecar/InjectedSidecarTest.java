@@ -77,7 +77,7 @@ class InjectedSidecarTest extends AgentProcesses {
         awaitError("the nodes refuse the join");
         assertThat(readiness().type()).endsWith(":join-refused");
 
-        node.event("snapshot", 9, FakeNode.view(9, "a", "a", 17));
+        node.state(9, true);
         await().until(() -> readiness().type().endsWith(":no-member"));
         confirmed(17, 50, 60_000);
 
@@ -106,7 +106,7 @@ class InjectedSidecarTest extends AgentProcesses {
         node.onJoinAdmit(17, 3).onJoinAdmit(18, 5);
         agentInPod(true);
 
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "left"));
+        node.absent(3, "left");
 
         awaitSaid("removed payments/a incarnation 17 view 3 reason left");
         awaitSaid("admitted payments/a incarnation 18");
@@ -117,7 +117,7 @@ class InjectedSidecarTest extends AgentProcesses {
         node.onJoinAdmit(17, 3).onJoinAdmit(2, 1).onJoinAdmit(3, 2);
         Process sidecar = agentInPod(true);
 
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+        node.absent(3, "evicted");
 
         awaitError("this is another cluster, so the agent starts over");
         awaitSaid("admitted payments/a incarnation 3");
@@ -133,7 +133,7 @@ class InjectedSidecarTest extends AgentProcesses {
     void aSidecarThatIsStoppedWhileItStartsOverExits() throws Exception {
         node.onJoinAdmit(17, 3).onJoinAdmit(2, 1);
         Process sidecar = agentInPod(true);
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+        node.absent(3, "evicted");
         awaitError("starts over");
 
         signal(sidecar, "TERM");
@@ -175,7 +175,7 @@ class InjectedSidecarTest extends AgentProcesses {
         }
 
         // the port and the log also outlast a start in another cluster
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+        node.absent(3, "evicted");
         awaitSaid("admitted payments/a incarnation 3");
         assertThat(self(localPort)).contains("\"incarnation\":3");
         signal(launcher, "TERM");

@@ -38,9 +38,7 @@ class StopTest extends AgentProcesses {
     }
 
     private void view(long view, boolean drained) {
-        node.event("snapshot", view, """
-                {"view":%d,"leader":"a","members":[{"memberId":"a","incarnation":17,"drained":%s,"ready":true,\
-                "leadOrder":17}]}""".formatted(view, drained));
+        node.state(view, true, drained, true, 17);
     }
 
     private static void end(Process agent, String victim) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.groupmembership.sidecar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
@@ -51,9 +52,7 @@ class WhileLeaderTest extends AgentProcesses {
 
     private void view(String leader, boolean drained, boolean ready, long order) {
         view++;
-        node.event("snapshot", view, """
-                {"view":%d,"leader":"%s","members":[{"memberId":"a","incarnation":17,"drained":%s,"ready":%s,\
-                "leadOrder":%d}]}""".formatted(view, leader, drained, ready, order));
+        node.state(view, leader.equals("a"), drained, ready, order);
     }
 
     private void lead() {
@@ -256,10 +255,36 @@ class WhileLeaderTest extends AgentProcesses {
 
         assertThat(exitCode(agent)).isEqualTo(75);
         assertThat(stdout().afterExit()).isEmpty();
-        // the member's own stream would begin after the other has left
-        assertThat(node.watchesSeen())
-                .isNotEmpty()
-                .noneMatch(watch -> watch.path().contains("instance"));
+    }
+
+    /** The member joins in view 3, and its first event is of view 9. */
+    @ParameterizedTest
+    @CsvSource({"9, 75, ''", "3, 0, ran"})
+    void aJobIsSkippedIfTheRecordShowsThatAnotherMemberHasLedSinceItsJoin(long handoverView, int code, String output) throws Exception {
+        node.view("""
+                {"recorded":true,"terms":[{"memberId":"a","token":17,"view":%d,"end":null},\
+                {"memberId":"b","token":16,"view":null,"end":{"view":%1$d,"reason":"left"}}]}""".formatted(handoverView));
+        Process agent = standby("--or-skip", "echo ran");
+        view = 8;
+
+        lead();
+
+        assertThat(exitCode(agent)).isEqualTo(code);
+        assertThat(String.join("", stdout().afterExit())).isEqualTo(output);
+    }
+
+    @Test
+    void aJobDoesNotRunWhileTheRecordCannotBeRead() throws Exception {
+        node.view(Answer.of(403, FakeNode.problem(403, "no right", null, null)));
+        Process agent = standby("--or-skip", "echo ran");
+        view = 8;
+
+        lead();
+
+        await().until(() -> node.seen("GET").stream().filter(get -> get.path().contains("/leaders")).count() > 1);
+        signal(agent, "TERM");
+        assertThat(exitCode(agent)).isEqualTo(143);
+        assertThat(stdout().afterExit()).isEmpty();
     }
 
     @Test

@@ -68,9 +68,6 @@ final class BackupDownload extends BackupSource {
                 failure = failure == null ? noAnswer(node, reached, e) : failure;
                 continue;
             }
-            if (status == 404) {
-                throw ApiErrors.olderNode(node, "backups at this port", ", or use --admin with their admin port");
-            }
             if (status != 200) {
                 failure = ApiErrors.toFailure(
                         new Answer(node, status, connection.getHeaderFields(), errorBody(connection)));

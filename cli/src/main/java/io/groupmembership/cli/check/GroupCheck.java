@@ -32,10 +32,9 @@ record GroupCheck(Kubectl kubectl) {
             "OwnerReplaced",
             "RebalancingBlocked");
 
-    /** Operators before 0.5.0 have the reason and its time only in {@code current}. */
     private static final String FORMAT = "jsonpath={range .items[?(@.status.state!=\"Healthy\")]}"
             + "{.metadata.namespace}/{.metadata.name}\t{.status.state}"
-            + "\t{.status.reason} {.status.current.reason}\t{.status.since} {.status.current.since}"
+            + "\t{.status.reason}\t{.status.since}"
             + "\t{.status.conditions[?(@.type==\"NetworkBlocked\")].message}\t{.status.message}{\"\\n\"}{end}";
 
     List<Finding> run(Instant now) {
@@ -43,7 +42,7 @@ record GroupCheck(Kubectl kubectl) {
                 .lines()
                 .map(line -> line.split("\t", 6))
                 .filter(row -> row.length == 6)
-                .map(row -> new Group(row[0], row[1], firstWord(row[2]), firstWord(row[3]), row[4], row[5]))
+                .map(row -> new Group(row[0], row[1], row[2], row[3], row[4], row[5]))
                 .filter(group -> !group.state.equals("Empty"))
                 .map(group -> group.finding(now))
                 .sorted(Comparator.comparing(finding -> !finding.isFailure()))
@@ -55,10 +54,6 @@ record GroupCheck(Kubectl kubectl) {
                     "kubectl get gmg --all-namespaces"));
         }
         return listed;
-    }
-
-    private static String firstWord(String text) {
-        return text.strip().split(" ", 2)[0];
     }
 
     /** @param blocked a sentence that names a NetworkPolicy, followed by the command that lets the nodes through */

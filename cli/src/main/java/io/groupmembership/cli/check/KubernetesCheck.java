@@ -108,7 +108,7 @@ final class KubernetesCheck {
 
     /**
      * Warns of kubelets with Kubernetes issue 136910. It affects pods whose native sidecar has a startup probe, as ours
-     * has if it is older or has little CPU.
+     * has if it has little CPU.
      */
     private void checkKubelets() {
         List<String> faulty = kubectl(

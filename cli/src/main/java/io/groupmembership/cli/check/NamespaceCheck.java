@@ -21,7 +21,7 @@ final class NamespaceCheck {
         try {
             namespaces = NamespacesCommand.all(client);
         } catch (CliFailure e) {
-            // older nodes have no such limits, and the other checks don't need this right
+            // the other checks don't need this right
             return List.of();
         }
         return namespaces.stream()

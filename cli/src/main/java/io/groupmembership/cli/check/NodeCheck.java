@@ -127,6 +127,7 @@ record NodeCheck(Connector connector, URI server, Duration timeout) {
                             case "volume" ->
                                 "don't stop it: gm backup FILE --server URL, and then gm restore FILE --data DIR";
                             case "disk" -> "repair its disk, or replace the node: gm nodes replace " + state.nodeId();
+                            case "upgrade" -> "finish the upgrade as described, or undo it";
                             case "majority" -> "check the other nodes, their disks, and the network to them";
                             default -> "restart it; kill -QUIT first, to get its threads for a bug report";
                         }));

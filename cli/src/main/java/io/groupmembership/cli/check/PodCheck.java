@@ -42,13 +42,15 @@ final class PodCheck {
      *
      * @param waitsFor why its first waiting container waits; empty if none does
      * @param joins the group that its sidecar joins
+     * @param isCurrent whether a webhook of 0.6.0 or later has injected its sidecar
      */
-    private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins) {
+    private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins, boolean isCurrent) {
         private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
                 + "|{.spec.initContainers[*].name}|{.status.initContainerStatuses[*].state.waiting.reason}"
                 + " {.status.containerStatuses[*].state.waiting.reason}"
                 + "|{.metadata.labels.groupmembership\\.io/group}"
                 + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
+                + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GROUPMEMBERSHIP_INJECTED\")].value}"
                 + "{\"\\n\"}{end}";
 
         static Pod parse(String line) {
@@ -58,7 +60,8 @@ final class PodCheck {
                     List.of(fields[1].split(" ", -1)).contains(SIDECAR),
                     fields[2].strip().replaceFirst(" .*", ""),
                     fields[3],
-                    fields[4]);
+                    fields[4],
+                    !fields[5].isEmpty());
         }
 
         String describe() {
@@ -92,6 +95,15 @@ final class PodCheck {
                                 + pod.label(),
                         "change the label back, or create the pod again"))
                 .forEach(findings::add);
+        List<String> old = pods.stream()
+                .filter(pod -> pod.hasSidecar() && !pod.isCurrent())
+                .map(Pod::name)
+                .toList();
+        if (!old.isEmpty()) {
+            findings.add(Finding.failed(
+                    "the sidecar is of 0.5.0 or earlier in " + Plural.of(old.size(), "pod") + ": " + firstNames(old),
+                    "create these pods again, for example with kubectl rollout restart"));
+        }
         checkPodsWithoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
     }
 

@@ -36,7 +36,7 @@ record GroupClient(ApiClient client, String namespace, String name) {
                 Json.read(send(viewWithoutMembers()).body(), View.class).leader());
     }
 
-    /** How many shards a member owns. A node that is too old for shards has none. */
+    /** How many shards a member owns. */
     int shardsOf(String memberId) {
         Answer answer = client.send(Request.get(ApiPath.shards(namespace, name)));
         return answer.status() == 404
@@ -52,15 +52,6 @@ record GroupClient(ApiClient client, String namespace, String name) {
     /** A selector that matches nobody keeps the answer small. */
     private Request viewWithoutMembers() {
         return Request.get(ApiPath.group(namespace, name)).query("metadata", "groupmembership.io/nobody");
-    }
-
-    /**
-     * Returns whether an entry is about this member of this group. An older node lists the silent members of all
-     * groups.
-     */
-    boolean isAbout(SilentMembers.Silent silent, String memberId) {
-        return List.of(namespace, name, memberId)
-                .equals(List.of(silent.namespace(), silent.group(), silent.memberId()));
     }
 
     /** Sends a request for optional details. It returns empty on a failure, which must not fail the command. */
@@ -107,8 +98,6 @@ record GroupClient(ApiClient client, String namespace, String name) {
     /** The members that are missing heartbeats; none if that is unknown. */
     List<SilentMembers.Silent> silent() {
         return trySend(Request.get(ApiPath.group(namespace, name) + "/silent"))
-                // older nodes have only the list of all groups
-                .flatMap(answer -> answer.status() == 404 ? trySend(Request.get(ApiPath.SILENT)) : Optional.of(answer))
                 .filter(answer -> answer.status() == 200)
                 .map(answer -> Json.read(answer.body(), SilentMembers.class))
                 .filter(silent -> silent.total() > 0)

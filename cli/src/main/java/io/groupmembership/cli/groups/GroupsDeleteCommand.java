@@ -25,8 +25,6 @@ import picocli.CommandLine.Spec;
                     + "joined with --keep may still return."
         })
 final class GroupsDeleteCommand extends GroupCommand {
-    private static final int METHOD_NOT_ALLOWED = 405;
-
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -47,11 +45,6 @@ final class GroupsDeleteCommand extends GroupCommand {
         Answer answer = groupClient.client().send(delete);
         if (ApiErrors.hasCode(answer, "unknown-group")) {
             throw new CliFailure(ExitCode.NOT_FOUND, groupClient.missingMessage());
-        }
-        if (answer.status() == METHOD_NOT_ALLOWED) {
-            throw new CliFailure(
-                    ExitCode.CONFLICT,
-                    answer.server() + " runs an older release that can't delete groups: upgrade all nodes first");
         }
         ApiErrors.requireSuccess(answer);
         output.print(invocation, new Deleted(namespace.namespace(), group, true), group + ": deleted");

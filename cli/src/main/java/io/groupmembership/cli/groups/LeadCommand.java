@@ -35,10 +35,6 @@ public final class LeadCommand extends GroupCommand {
     public Integer call() throws InterruptedException {
         ApiPath.checkMember(member);
         GroupClient groupClient = groupClient();
-        // nodes of 0.3.0 don't probe the member themselves
-        if (groupClient.silent().stream().anyMatch(silent -> groupClient.isAbout(silent, member))) {
-            throw new CliFailure(ExitCode.CONFLICT, member + " is missing heartbeats, so the lead does not move");
-        }
         byte[] body = request(groupClient);
         LeadResponse response = Json.read(body, LeadResponse.class);
         String result = member + " leads " + group + " with token " + response.token();
@@ -56,9 +52,6 @@ public final class LeadCommand extends GroupCommand {
         String path = ApiPath.group(namespace.namespace(), group) + "/leaders";
         Answer answer =
                 groupClient.client().send(Request.write("POST", path, Json.write(new LeadRequest(member, null))));
-        if (answer.status() == 405 || ApiErrors.hasCode(answer, "not-found")) {
-            throw ApiErrors.olderNode(answer.server(), "gm lead", ", or use gm drain");
-        }
         if (answer.status() == 404) {
             groupClient.requireExists();
             throw new CliFailure(ExitCode.NOT_FOUND, "the group " + groupClient + " has no member " + member);
@@ -77,6 +70,6 @@ public final class LeadCommand extends GroupCommand {
                             + " --leaders");
         }
         return leader.map(name -> name + " still leads, and " + member + " is next. Its application may be stopping, or"
-                + " its agent may be too old for this: then use gm drain " + group + " " + name);
+                + " its agent may ignore the request: then use gm drain " + group + " " + name);
     }
 }

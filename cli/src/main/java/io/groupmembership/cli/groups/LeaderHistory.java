@@ -63,9 +63,6 @@ record LeaderHistory(GroupClient group, Invocation invocation, OutputOption outp
 
     private List<Term> terms() {
         Answer answer = group.client().send(Request.get(ApiPath.group(group.namespace(), group.name()) + "/leaders"));
-        if (ApiErrors.hasCode(answer, "not-found")) {
-            throw ApiErrors.olderNode(answer.server(), "a record of leaders", "");
-        }
         Leaders leaders = Json.read(ApiErrors.requireSuccess(answer).body(), Leaders.class);
         if (!leaders.recorded()) {
             throw new CliFailure(

@@ -1,5 +1,6 @@
 package io.groupmembership.cli.groups;
 
+import java.util.Objects;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
@@ -50,11 +51,7 @@ public final class NodesCommand extends ApiCommand {
         if (output.isWide()) {
             headings.addAll(List.of("UDP", "HASHKEY"));
         }
-        // older nodes don't report it
-        Integer level = nodes.formatLevel();
-        if (level != null) {
-            headings.add("FORMAT LEVEL");
-        }
+        headings.addAll(List.of("RELEASE", "FORMAT LEVEL"));
         Table table = new Table(headings.toArray(String[]::new));
         for (Nodes.Node n : nodes.nodes()) {
             List<Object> row = new ArrayList<>(
@@ -62,9 +59,8 @@ public final class NodesCommand extends ApiCommand {
             if (output.isWide()) {
                 row.addAll(List.of(n.udp(), n.hashKey()));
             }
-            if (level != null) {
-                row.add(level + " (" + support(n) + ")");
-            }
+            row.add(Objects.requireNonNullElse(n.release(), "-"));
+            row.add(nodes.formatLevel() + " (" + support(n) + ")");
             table.row(row.toArray());
         }
         return table;

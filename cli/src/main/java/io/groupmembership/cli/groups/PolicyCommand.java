@@ -156,7 +156,7 @@ public final class PolicyCommand extends GroupCommand {
                 maxMembers.isPresent() ? maxMembers.get() : now.maxMembers(),
                 seats.orElse(null),
                 null,
-                // never false, because older nodes refuse the field
+                // absent means false
                 Boolean.TRUE.equals(preempt == null ? now.preempt() : preempt) ? true : null,
                 outlast == null ? kept : Long.valueOf(outlast.toMillis()));
     }

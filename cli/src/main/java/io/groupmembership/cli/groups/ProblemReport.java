@@ -20,7 +20,7 @@ public final class ProblemReport {
 
     private ProblemReport() {}
 
-    /** Fetches the problems. Returns none if the node is too old to know, or does not tell this caller. */
+    /** Fetches the problems. Returns none if the node does not tell this caller. */
     public static GroupProblems read(ApiClient client, String path) {
         try {
             Answer answer = client.send(Request.get(path));

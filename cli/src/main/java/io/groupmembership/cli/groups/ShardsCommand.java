@@ -9,7 +9,6 @@ import io.groupmembership.cli.http.IdempotencyOption;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
-import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.ShardHash;
 import io.groupmembership.protocol.api.ShardFailure;
@@ -117,11 +116,7 @@ public final class ShardsCommand extends GroupCommand {
     }
 
     private static byte[] send(GroupClient groupClient, Request request) {
-        Answer answer = groupClient.client().send(request);
-        if (ApiErrors.hasCode(answer, "not-found")) {
-            throw ApiErrors.olderNode(answer.server(), "shards", "");
-        }
-        return ApiErrors.requireSuccess(answer).body();
+        return ApiErrors.requireSuccess(groupClient.client().send(request)).body();
     }
 
     private void showKey(ShardTable table, String text) {

@@ -85,13 +85,6 @@ public final class ApiErrors {
         return new CliFailure(ExitCode.ERROR, problem.kind(), problem.message().replace('\n', ' '));
     }
 
-    /** @param outcome is appended to the message */
-    public static CliFailure olderNode(URI server, String feature, String outcome) {
-        return new CliFailure(
-                ExitCode.ERROR,
-                server + " runs a release that is too old for " + feature + ": upgrade the nodes" + outcome);
-    }
-
     /** Whether the response is a problem of this type. */
     public static boolean hasCode(Answer answer, String code) {
         return answer.code().equals(code);

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -56,33 +55,21 @@ public final class EventStreamFollower {
 
     /** Passes on events until the reader returns false; throws {@link CliFailure} if no server serves the stream. */
     public void follow(Request request, Predicate<SseEvent> reader) throws InterruptedException {
-        follow(request, _ -> Optional.empty(), reader);
-    }
-
-    /**
-     * Follows a stream that older nodes don't serve, and skips those nodes.
-     *
-     * @param olderNode gets each answer that is not a stream, and returns a failure if it comes from such a node
-     */
-    public void follow(Request request, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> reader)
-            throws InterruptedException {
         NodeStream stream = new NodeStream(
                 new TimedStreamOpener(connector, Math.max(1, addresses.get().size()), timeout), addresses, request);
-        stream.follow(new Reader(stream, olderNode, reader));
+        stream.follow(new Reader(stream, reader));
     }
 
     private final class Reader implements NodeStream.Reader {
         private final NodeStream stream;
-        private final Function<Answer, Optional<CliFailure>> olderNode;
         private final Predicate<SseEvent> events;
         private Optional<CliFailure> failure = Optional.empty();
         private long servedNanos = System.nanoTime();
         private boolean everServed;
         private long connections;
 
-        Reader(NodeStream stream, Function<Answer, Optional<CliFailure>> olderNode, Predicate<SseEvent> events) {
+        Reader(NodeStream stream, Predicate<SseEvent> events) {
             this.stream = stream;
-            this.olderNode = olderNode;
             this.events = events;
         }
 
@@ -149,10 +136,6 @@ public final class EventStreamFollower {
 
         /** Returns the failure if another server may do better, and throws it otherwise. */
         private CliFailure retryableFailure(Answer answer) {
-            Optional<CliFailure> tooOld = olderNode.apply(answer);
-            if (tooOld.isPresent()) {
-                return tooOld.get();
-            }
             if (answer.status() == 200) {
                 return new CliFailure(
                         ExitCode.ERROR,

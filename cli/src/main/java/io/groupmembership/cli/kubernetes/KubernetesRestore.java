@@ -97,13 +97,7 @@ public final class KubernetesRestore {
             CompletableFuture.delayedExecutor(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .execute(port::close);
             try {
-                Answer answer = put(port, backup, recoveryEpoch);
-                if (answer.problem()
-                        .filter(problem -> problem.detail().contains("waits to be formed"))
-                        .isPresent()) {
-                    throw new CliFailure(ExitCode.ERROR, nodeId + " is too old for a restore: upgrade spec.image");
-                }
-                ApiErrors.requireSuccess(answer);
+                ApiErrors.requireSuccess(put(port, backup, recoveryEpoch));
             } catch (IOException e) {
                 throw new CliFailure(
                         ExitCode.UNAVAILABLE,

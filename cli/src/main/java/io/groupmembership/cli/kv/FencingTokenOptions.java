@@ -81,8 +81,5 @@ public final class FencingTokenOptions {
         if (ApiErrors.hasCode(answer, "not-" + role)) {
             throw new CliFailure(ExitCode.NOT_LEADER, refusal + ": nothing was changed");
         }
-        if (ApiErrors.hasCode(answer, "not-found")) {
-            throw ApiErrors.olderNode(answer.server(), "--if-" + role, "; nothing was changed");
-        }
     }
 }

@@ -2,10 +2,8 @@ package io.groupmembership.cli.kv;
 
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
-import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
-import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Keys;
 import java.util.ArrayList;
@@ -54,11 +52,6 @@ public final class KvListCommand extends KeyCommand {
     }
 
     private Keys fetchPage(Request request) {
-        Answer answer = send(request);
-        Keys page = Json.read(answer.body(), Keys.class);
-        if (values && page.keys().stream().anyMatch(key -> key.content().isEmpty())) {
-            throw ApiErrors.olderNode(answer.server(), "--values", "");
-        }
-        return page;
+        return Json.read(send(request).body(), Keys.class);
     }
 }

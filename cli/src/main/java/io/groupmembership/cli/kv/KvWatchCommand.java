@@ -4,12 +4,10 @@ import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.StandardOutput;
-import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.EventStreamFollower;
 import io.groupmembership.cli.http.EventStreamFollower.SseEvent;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Json;
-import io.groupmembership.client.http.Answer;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Keys;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +18,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -91,15 +88,8 @@ public final class KvWatchCommand extends KeyCommand {
                         OUTAGE_TIMEOUT,
                         "",
                         invocation.err()::println)
-                .follow(request.query("watch", "true"), KvWatchCommand::olderNode, this::onEvent);
+                .follow(request.query("watch", "true"), this::onEvent);
         return ExitCode.OK;
-    }
-
-    /** An older node ignores the parameter: it answers as if the key or the list was read. */
-    private static Optional<CliFailure> olderNode(Answer noStream) {
-        return noStream.status() == 200 || noStream.status() == 406 || ApiErrors.hasCode(noStream, "key-not-found")
-                ? Optional.of(ApiErrors.olderNode(noStream.server(), "gm kv watch", ""))
-                : Optional.empty();
     }
 
     private boolean onEvent(SseEvent event) {

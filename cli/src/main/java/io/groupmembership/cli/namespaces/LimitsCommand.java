@@ -1,5 +1,6 @@
 package io.groupmembership.cli.namespaces;
 
+import io.groupmembership.cli.http.ApiErrors;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.cli.CliFailure;
@@ -73,7 +74,7 @@ public final class LimitsCommand extends ApiCommand {
         Request request = changes.isEmpty()
                 ? Request.get(ApiPath.LIMITS)
                 : idempotency.apply(Request.write("POST", ApiPath.LIMITS, Json.write(body)));
-        byte[] answer = NamespacesCommand.accepted(servers.client(invocation).send(request))
+        byte[] answer = ApiErrors.requireSuccess(servers.client(invocation).send(request))
                 .body();
         if (output.isJson()) {
             invocation.print(Json.indent(answer));

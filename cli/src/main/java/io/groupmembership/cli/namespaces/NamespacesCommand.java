@@ -52,19 +52,11 @@ public final class NamespacesCommand extends ApiCommand {
         List<Usage> all = new ArrayList<>();
         for (String after = ""; after != null; ) {
             Answer answer = client.send(Request.get(ApiPath.NAMESPACES).query("after", after));
-            Namespaces page = Json.read(accepted(answer).body(), Namespaces.class);
+            Namespaces page = Json.read(ApiErrors.requireSuccess(answer).body(), Namespaces.class);
             all.addAll(page.namespaces());
             after = page.next();
         }
         return all;
-    }
-
-    /** The answer, unless it is a refusal. */
-    static Answer accepted(Answer answer) {
-        if (ApiErrors.hasCode(answer, "not-found")) {
-            throw ApiErrors.olderNode(answer.server(), "managing namespaces", "");
-        }
-        return ApiErrors.requireSuccess(answer);
     }
 
     private static String cell(Usage namespace, NamespaceLimit limit) {

@@ -67,7 +67,7 @@ final class NamespacesDeleteCommand extends ApiCommand {
         if (ApiErrors.hasCode(answer, "unknown-namespace")) {
             throw new CliFailure(ExitCode.NOT_FOUND, "the namespace " + namespace + " has no groups and no keys");
         }
-        NamespacesCommand.accepted(answer);
+        ApiErrors.requireSuccess(answer);
         for (boolean told = false; answer.status() == HttpURLConnection.HTTP_ACCEPTED; ) {
             long members = Json.read(answer.body(), Namespaces.Usage.class)
                     .used()
@@ -83,7 +83,7 @@ final class NamespacesDeleteCommand extends ApiCommand {
             answer = client.send(Request.write("DELETE", path, null));
             // the last members may have taken the rest with them
             if (!ApiErrors.hasCode(answer, "unknown-namespace")) {
-                NamespacesCommand.accepted(answer);
+                ApiErrors.requireSuccess(answer);
             }
         }
         output.print(invocation, new Deleted(namespace, true), namespace + ": deleted");

@@ -103,7 +103,7 @@ public final class CompleteUpgradeCommand implements Callable<Integer> {
         Answer answer =
                 new ApiClient(connector, nodes, timeout).send(Request.write("POST", "/v1/raft/upgrade", new byte[0]));
         if (answer.status() == 404) {
-            throw ApiErrors.olderNode(answer.server(), "this command", ". Or is this not its admin port?");
+            throw new CliFailure(ExitCode.ERROR, answer.server() + " is not the admin port of a node");
         }
         return Json.read(ApiErrors.requireSuccess(answer).body(), CompletedUpgrade.class);
     }

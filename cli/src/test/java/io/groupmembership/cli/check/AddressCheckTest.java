@@ -25,7 +25,7 @@ final class AddressCheckTest {
 
     private static Nodes.Node reported(int number, String host) {
         return new Nodes.Node(
-                "node-" + number, "http://" + host + ":7700", host + ":7730", "0", "follower", true, 0, null, null);
+                "node-" + number, "http://" + host + ":7700", host + ":7730", "0", "follower", true, 0, null, null, null);
     }
 
     private static RaftState state(RaftState.Peer self, List<RaftState.Peer> peers) {
@@ -62,7 +62,7 @@ final class AddressCheckTest {
         try (CannedServer server = new CannedServer(exchange -> {
             Object answer = switch (exchange.getRequestURI().getPath()) {
                 case "/v1/raft" -> state;
-                case "/v1/nodes" -> new Nodes("node-1", 1, REPORTED.subList(0, 1), null);
+                case "/v1/nodes" -> new Nodes("node-1", 1, REPORTED.subList(0, 1), 9);
                 case "/v1/namespaces" -> new Namespaces(List.of(), null);
                 default -> new Groups(List.of());
             };

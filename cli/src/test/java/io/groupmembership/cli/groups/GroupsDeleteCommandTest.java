@@ -30,14 +30,4 @@ final class GroupsDeleteCommandTest {
             assertThat(server.seen()).isEmpty();
         }
     }
-
-    @Test
-    void aNodeOfAnOlderReleaseIsNamed() {
-        try (CannedServer server = CannedServer.problem(405, "method not allowed")) {
-            GmRun run = GmRun.of(server.url(), "groups", "delete", "web");
-
-            assertThat(run.exitCode()).isEqualTo(ExitCode.CONFLICT);
-            assertThat(run.err()).contains(server.url(), "upgrade all nodes first");
-        }
-    }
 }

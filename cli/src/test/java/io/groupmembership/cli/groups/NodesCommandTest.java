@@ -27,22 +27,16 @@ final class NodesCommandTest {
     }
 
     @Test
-    void eachNodeShowsItsCurrentSupportedAndHeldFormatLevels() {
+    void eachNodeShowsItsReleaseAndItsCurrentSupportedAndHeldFormatLevels() {
         assertThat(shown(
                         ",\"formatLevel\":2",
-                        node(1, ",\"knownFormatLevel\":3,\"maxFormatLevel\":2"),
+                        node(1, ",\"knownFormatLevel\":3,\"maxFormatLevel\":2,\"release\":\"0.7.0\""),
                         node(2, ",\"knownFormatLevel\":2"),
                         node(3, "")))
                 .containsExactly(
-                        "NODE ADDRESS ROLE TERM LIVE MEMBERS FORMAT LEVEL",
-                        "node-1 http://n follower 7 yes 2 2 (knows 3, holds at 2)",
-                        "node-2 http://n follower 7 yes 2 2 (knows 2)",
-                        "node-3 http://n follower 7 yes 2 2 (no answer)");
-    }
-
-    @Test
-    void theAnswerOfAnOlderNodeHasNoSuchColumn() {
-        assertThat(shown("", node(1, "")))
-                .containsExactly("NODE ADDRESS ROLE TERM LIVE MEMBERS", "node-1 http://n follower 7 yes 2");
+                        "NODE ADDRESS ROLE TERM LIVE MEMBERS RELEASE FORMAT LEVEL",
+                        "node-1 http://n follower 7 yes 2 0.7.0 2 (knows 3, holds at 2)",
+                        "node-2 http://n follower 7 yes 2 - 2 (knows 2)",
+                        "node-3 http://n follower 7 yes 2 - 2 (no answer)");
     }
 }

@@ -159,7 +159,7 @@ public final class KeyValues {
                     calls.send(Request.get(namespacePath + "/kv?values=true&prefix=" + prefix + "&after=" + after)));
             Keys page = answer.json(Keys.class);
             for (Keys.Key key : page.keys()) {
-                byte[] value = key.content().orElseThrow(() -> olderNode(answer, "a list with values"));
+                byte[] value = key.content().orElseThrow(() -> new IOException(answer.server() + " has listed a key without its value"));
                 entries.add(new Entry(key.key(), value, key.version()));
                 after = key.key();
             }
@@ -225,7 +225,6 @@ public final class KeyValues {
         }
         return switch (answer.code()) {
             case "not-leader", "not-owner" -> throw fence.get().refusal.get();
-            case "not-found" -> throw olderNode(answer, "a write with a fencing token");
             default -> answer;
         };
     }
@@ -244,12 +243,6 @@ public final class KeyValues {
     private String writePath(String key) {
         check("key", Names.keyProblem(key));
         return namespacePath + fence.map(Fence::path).orElse("") + "/kv/" + key;
-    }
-
-    private static RefusedException olderNode(Answer answer, String feature) {
-        return new RefusedException(
-                "older-node",
-                answer.server() + " runs a release that is too old for " + feature + ": upgrade the nodes");
     }
 
     private static String tag(long version) {

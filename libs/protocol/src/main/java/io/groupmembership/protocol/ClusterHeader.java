@@ -8,7 +8,7 @@ public final class ClusterHeader {
     public static final String NAME = "Gm-Cluster-Id";
 
     /**
-     * A hash of the cluster's id, in every response; up to 0.5.0, only without TLS. An agent recognizes its cluster by
+     * A hash of the cluster's id, in every response. An agent recognizes its cluster by
      * it before it sends credentials, and notices servers of different clusters. The id itself is not for everybody, because the heartbeat secret may be derived from it.
      */
     public static final String HASH = "Gm-Cluster-Hash";

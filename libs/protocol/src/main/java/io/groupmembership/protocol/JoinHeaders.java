@@ -1,6 +1,6 @@
 package io.groupmembership.protocol;
 
-/** The HTTP headers of a join. They are not fields, because older nodes refuse unknown fields. */
+/** The HTTP headers of a join. */
 public final class JoinHeaders {
     /**
      * In a request, with the value {@link #ALL_NODES}: refuse a loopback address if the cluster has nodes on several

@@ -42,6 +42,9 @@ public enum FormatLevel {
     /** The highest level that this release knows. */
     public static final FormatLevel LATEST = LEVEL_9;
 
+    /** The lowest level at which a node serves clients. It raises an older cluster to this one. */
+    public static final FormatLevel FLOOR = LEVEL_8;
+
     /** No client can name this group, so it never exists. */
     private static final GroupKey NO_GROUP = new GroupKey("_", "_");
 

@@ -82,7 +82,7 @@ public final class MemberSpec {
         return new MemberSpec(packed);
     }
 
-    /** Returns the same member, but it may lead only after it was reported ready. Older nodes can't read this. */
+    /** Returns the same member, but it may lead only after it was reported ready. */
     public MemberSpec leadingWhenReady() {
         return withFlags(LEADS_WHEN_READY);
     }
@@ -150,16 +150,6 @@ public final class MemberSpec {
     private MemberSpec withFlags(int flags) {
         byte[] changed = packed.clone();
         changed[1] |= (byte) flags;
-        return new MemberSpec(changed);
-    }
-
-    /** Returns the same member, but it may lead without being reported ready. */
-    public MemberSpec leadingAtOnce() {
-        if (!leadsWhenReady()) {
-            return this;
-        }
-        byte[] changed = packed.clone();
-        changed[1] &= ~LEADS_WHEN_READY;
         return new MemberSpec(changed);
     }
 

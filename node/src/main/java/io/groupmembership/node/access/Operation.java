@@ -1,5 +1,7 @@
 package io.groupmembership.node.access;
 
+import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.List;
 import java.util.Map;
 
@@ -10,7 +12,7 @@ import java.util.Map;
  * @param template segments; a name in braces stands for one segment, or for one or more if it ends with a star, as only
  *     the last may
  * @param nameOf the path parameters that form the name, joined by slashes
- * @param watchable whether {@code GET} with {@code watch=true} is a stream that needs the verb watch
+ * @param variant another right, which a {@code GET} needs instead if it has a certain query parameter
  */
 public record Operation(
         String method,
@@ -19,17 +21,20 @@ public record Operation(
         String resource,
         List<String> nameOf,
         boolean open,
-        boolean watchable) {
+        Optional<Variant> variant) {
+    /** The right that is needed if this parameter is true. */
+    public record Variant(String parameter, String verb, String resource) {}
+
     static Operation of(String method, String path, String verb, String resource, String... nameOf) {
-        return new Operation(method, segments(path), verb, resource, List.of(nameOf), false, false);
+        return new Operation(method, segments(path), verb, resource, List.of(nameOf), false, Optional.empty());
     }
 
     static Operation open(String method, String path) {
-        return new Operation(method, segments(path), "", "", List.of(), true, false);
+        return new Operation(method, segments(path), "", "", List.of(), true, Optional.empty());
     }
 
-    static Operation getOrWatch(String path, String resource, String... nameOf) {
-        return new Operation("GET", segments(path), "get", resource, List.of(nameOf), false, true);
+    Operation or(String parameter, String otherVerb, String otherResource) {
+        return new Operation(method, template, verb, resource, nameOf, open, Optional.of(new Variant(parameter, otherVerb, otherResource)));
     }
 
     static List<String> segments(String path) {
@@ -41,14 +46,20 @@ public record Operation(
         return "/" + String.join("/", template).replace("*}", "}");
     }
 
-    /** The right that a call of this operation needs. */
-    public ResourceAttributes attributes(Map<String, String> parameters, boolean watch) {
+    /**
+     * The right that a call of this operation needs.
+     *
+     * @param isTrue tests a query parameter
+     */
+    public ResourceAttributes attributes(Map<String, String> parameters, Predicate<String> isTrue) {
         String name = String.join(
                 "/",
                 nameOf.stream()
                         .map(parameter -> parameters.getOrDefault(parameter, ""))
                         .toList());
-        return new ResourceAttributes(
-                watch && watchable ? "watch" : verb, resource, parameters.getOrDefault("namespace", ""), name);
+        String namespace = parameters.getOrDefault("namespace", "");
+        return variant.filter(other -> isTrue.test(other.parameter()))
+                .map(other -> new ResourceAttributes(other.verb(), other.resource(), namespace, name))
+                .orElseGet(() -> new ResourceAttributes(verb, resource, namespace, name));
     }
 }

@@ -22,7 +22,6 @@ import io.groupmembership.node.raft.progress.Subsystem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -120,24 +119,15 @@ public final class LeaderLoop implements AutoCloseable {
         @Override
         public void join(KeptMembers.KeptMember kept) {
             raft.read(state -> KeptMembers.rejoin(state, kept)).ifPresent(command -> {
-                var _ = LeaderLoop.this.submit(command).thenAccept(result -> onRejoined(kept, command, result));
+                var _ = LeaderLoop.this.submit(command).thenAccept(result -> logRejoin(kept, result));
             });
         }
 
-        /**
-         * Logs a rejoin. At older format levels the command is a plain join, which also admits a member that is no
-         * longer kept; such a member is made to leave again.
-         */
-        private void onRejoined(KeptMembers.KeptMember kept, Command command, Result result) {
+        private static void logRejoin(KeptMembers.KeptMember kept, Result result) {
             if (result instanceof Result.Joins joins
                     && joins.results().getFirst() instanceof Result.Joined joined
                     && joined.created()) {
-                String memberId = kept.spec().memberId();
-                LOG.info("{}/{} answers again and has rejoined", kept.group(), memberId);
-                if (command instanceof Command.Join
-                        && !raft.read(state -> KeptMembers.isKept(state, kept.group(), memberId))) {
-                    submit(new Command.Leave(kept.group(), memberId, OptionalLong.of(joined.incarnation())));
-                }
+                LOG.info("{}/{} answers again and has rejoined", kept.group(), kept.spec().memberId());
             }
         }
 

@@ -3,7 +3,6 @@ package io.groupmembership.node.detection;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Disconnection;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.availability.UnavailableMembers;
 import io.groupmembership.membership.detection.ClusterTiming;
@@ -103,17 +102,9 @@ public final class PeerMessenger implements MonitorListener, AutoCloseable {
         sendInChunks(assignments, chunk -> propose(new Command.Assign(chunk), chunk.size()));
     }
 
-    /**
-     * Proposes the moves only if the cluster is already at their format level. A network fault must not raise the
-     * level, because an upgrade could then no longer be rolled back.
-     */
     @Override
     public void moveSeats(List<Command.SeatMove> moves) {
-        sendInChunks(moves, chunk -> {
-            if (raft.read(MembershipState::level).includes(FormatLevel.LEVEL_8)) {
-                propose(new Command.MoveSeats(chunk), chunk.size());
-            }
-        });
+        sendInChunks(moves, chunk -> propose(new Command.MoveSeats(chunk), chunk.size()));
     }
 
     private void propose(Command command, int members) {

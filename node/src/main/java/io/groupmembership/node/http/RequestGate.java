@@ -1,5 +1,6 @@
 package io.groupmembership.node.http;
 
+import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.http.auth.AccessGuard;
 import io.groupmembership.node.http.body.BodyCollector;
@@ -96,7 +97,10 @@ public class RequestGate {
                     http, Problems.unavailable(replica.lostVolume().orElseThrow()));
         } else if (!replica.servesClients() && isApi(http) && !isRaftState(http)) {
             ProblemResponses.send(
-                    http, Problems.unavailable("the cluster is being formed or recovered: this node can't answer yet"));
+                    http,
+                    Problems.unavailable(Optional.ofNullable(replica.status().state().stall())
+                            .map(RaftState.Stall::reason)
+                            .orElse("the cluster is being formed or recovered: this node can't answer yet")));
         } else {
             BodyCollector.reserve(http, quotaFor(http.request()), Limits.BODY_BYTES);
         }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.metrics;
 
+import io.micrometer.core.instrument.config.MeterFilterReply;
 import io.groupmembership.node.access.Operations;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
@@ -18,6 +19,12 @@ class HttpLabelFilter implements MeterFilter {
 
     /** These are Quarkus's labels for requests without a path of their own. */
     private static final List<String> PLACEHOLDERS = List.of("NOT_FOUND", "REDIRECTION", "UNKNOWN", "root");
+
+    /** Drops Quarkus's summaries of bytes, which cost time at each read and write of a socket. */
+    @Override
+    public MeterFilterReply accept(Meter.Id id) {
+        return id.getName().startsWith("http.server.bytes.") ? MeterFilterReply.DENY : MeterFilterReply.NEUTRAL;
+    }
 
     @Override
     public Meter.Id map(Meter.Id id) {

@@ -1,5 +1,6 @@
 package io.groupmembership.node.metrics;
 
+import io.groupmembership.protocol.Release;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.groups.JsonBodyEncoder;
@@ -61,6 +62,10 @@ class NodeMetrics implements MeterBinder {
                 "gm.node.warnings",
                 "Warnings about this node's settings, files, log and DNS; gm check prints them",
                 state -> Objects.requireNonNullElse(state.warnings(), List.of()).size());
+        Gauge.builder("gm.node.info", () -> 1)
+                .description("Always 1; its label names the release of this node")
+                .tag("release", Release.VERSION)
+                .register(registry);
         Gauge.builder("gm.raft.is.leader", replica, from -> from.status().isLeader() ? 1 : 0)
                 .description("1 if this node leads, else 0")
                 .register(registry);

@@ -1,5 +1,9 @@
 package io.groupmembership.node.raft;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
 import io.groupmembership.node.dns.RememberingResolver;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.budget.StateBudget;
@@ -19,12 +23,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. Nodes
- * of 0.2.0 and older report no capacity, so they are left out. The answers also show which nodes are
- * back after a restart. It keeps the remembered addresses of the nodes up to date too.
+ * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. The
+ * answers also show which nodes are back after a restart, and which run an old release. It keeps the remembered addresses of the nodes up to date too.
  */
 final class CapacityPoller implements Runnable {
     static final Duration PERIOD = Duration.ofSeconds(2);
+
+    private static final Logger LOG = LoggerFactory.getLogger(CapacityPoller.class);
 
     private final RaftServer.Division division;
     private final LogPositionClient positions;
@@ -32,6 +37,7 @@ final class CapacityPoller implements Runnable {
     private final StateBudget budget;
     private final InboundReachability reachability;
     private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<String> oldNodes = new ConcurrentSkipListSet<>();
     private List<String> hosts = List.of();
 
     CapacityPoller(
@@ -51,8 +57,9 @@ final class CapacityPoller implements Runnable {
     public void run() {
         Collection<RaftPeer> peers = division.getRaftConf().getAllPeers();
         rememberAddresses(peers);
-        budget.setNodes(
-                peers.stream().map(peer -> RaftPeers.nodeId(peer.getId())).collect(Collectors.toSet()));
+        Set<String> nodeIds = peers.stream().map(peer -> RaftPeers.nodeId(peer.getId())).collect(Collectors.toSet());
+        budget.setNodes(nodeIds);
+        oldNodes.retainAll(nodeIds);
         budget.setCapacity(RaftPeers.nodeId(division.getId()), NodeCapacity.ofThisNode(volume));
         unreachable.retainAll(peers.stream().map(RaftPeer::getId).toList());
         var _ = peers.stream()
@@ -61,6 +68,14 @@ final class CapacityPoller implements Runnable {
                 .reduce(CompletableFuture.completedFuture(0), (one, other) -> one.thenCombine(other, Integer::sum))
                 .thenAccept(reachability::setRespondingPeers);
         budget.measureLimits();
+    }
+
+    /** Names the nodes whose last answer came from an old release. Such a node may keep exiting, so silence clears nothing. */
+    Optional<String> warning() {
+        return Optional.of(String.join(", ", oldNodes))
+                .filter(names -> !names.isEmpty())
+                .map(names -> "the release of " + names
+                        + " is 0.5.0 or earlier, which lacks guarantees of this one: upgrade every node");
     }
 
     private void rememberAddresses(Collection<RaftPeer> peers) {
@@ -76,15 +91,20 @@ final class CapacityPoller implements Runnable {
     /** Completes with 1 if the peer has reported its capacity, and otherwise with 0. */
     private CompletableFuture<Integer> poll(RaftPeer peer) {
         return positions.request(peer, PERIOD).handle((position, failure) -> {
+            String nodeId = RaftPeers.nodeId(peer.getId());
             if (failure != null) {
+                if (OldPeerException.formatsOf(failure).isPresent() && oldNodes.add(nodeId)) {
+                    warning().ifPresent(LOG::warn);
+                }
                 unreachable.add(peer.getId());
                 return 0;
             }
             if (unreachable.remove(peer.getId())) {
                 reconnect(peer.getId());
             }
-            position.capacity().ifPresent(capacity -> budget.setCapacity(RaftPeers.nodeId(peer.getId()), capacity));
-            return position.capacity().isPresent() ? 1 : 0;
+            oldNodes.remove(nodeId);
+            budget.setCapacity(nodeId, position.capacity());
+            return 1;
         });
     }
 

@@ -171,7 +171,7 @@ public final class DivisionStatus {
                 term,
                 leads && sameTerm ? commitIndex : LogPosition.NOT_LEADING,
                 MembershipStateMachine.formatSupportOf(division),
-                Optional.of(MembershipStateMachine.capacityOf(division)),
+                MembershipStateMachine.capacityOf(division),
                 info.getLeaderId() == null,
                 MembershipStateMachine.conditionOf(division));
     }

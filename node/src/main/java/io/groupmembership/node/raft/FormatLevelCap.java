@@ -52,7 +52,7 @@ public final class FormatLevelCap {
         if (own.highestAllowed() <= Math.max(level, current)) {
             return replica.barrier();
         }
-        reported = new FormatSupport(own.known(), OptionalInt.of(level), true);
+        reported = new FormatSupport(own.known(), OptionalInt.of(level), true, own.release());
         return CompletableFuture.runAsync(
                         () -> {}, CompletableFuture.delayedExecutor(maxRaiseTime.toMillis(), TimeUnit.MILLISECONDS))
                 .thenCompose(_ -> logBarrier.get());

@@ -1,5 +1,8 @@
 package io.groupmembership.node.raft;
 
+import org.apache.ratis.protocol.RaftPeer;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.List;
 import io.groupmembership.node.raft.ratis.FailedTransferPatch;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +28,7 @@ public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
     private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(1);
 
     private LeadershipTransfer() {}
 
@@ -50,6 +54,22 @@ public final class LeadershipTransfer {
             var _ = transferTo(null, server, division, STEP_DOWN_TIMEOUT);
         } catch (IOException e) {
             LOG.warn("this node could not step down: {}", e.toString());
+        }
+    }
+
+    /** Begins a transfer to one of these nodes, if this node leads. The choice is random, because one may refuse. */
+    static void transferToOneOf(List<String> nodeIds, RaftServer server, RaftServer.Division division) {
+        String nodeId = nodeIds.get(ThreadLocalRandom.current().nextInt(nodeIds.size()));
+        Optional<RaftPeerId> target = division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(peer -> division.getInfo().isLeader() && RaftPeers.nodeId(peer).equals(nodeId))
+                .findFirst();
+        try {
+            if (target.isPresent()) {
+                var _ = transferTo(target.get(), server, division, HANDOVER_TIMEOUT);
+            }
+        } catch (IOException e) {
+            LOG.info("leadership was not handed over: {}", e.toString());
         }
     }
 

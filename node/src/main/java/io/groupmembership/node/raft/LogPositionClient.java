@@ -1,12 +1,12 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.wire.CorruptDataException;
 import io.groupmembership.node.raft.ratis.FirstAnswerTimeout;
 import io.groupmembership.node.raft.ratis.LogPositionService;
 import io.groupmembership.node.raft.ratis.RecipientPatch;
 import io.groupmembership.node.tls.NodeCertificates;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +28,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;
-import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -42,17 +41,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks other nodes for the positions of their logs, on the port and with the TLS of Ratis's own protocol.
- * {@link PeerMessageSender} would need more threads, and an older node that does not know the request would close its
- * connection. Here it answers that the method does not exist.
+ * {@link PeerMessageSender} would need more threads.
  *
  * <p>Requests to a node share one stream, and are answered in order. A request fails once the oldest unanswered one has
  * waited for its timeout, so further requests to a silent node fail at once. A silent connection is kept for
  * {@value #SILENCE_TIMEOUT_MILLIS} ms, because setting it up may take longer than a request can wait, and twice as long
  * if the previous one never answered. After it has ended, requests fail for {@value #RECONNECT_DELAY_MILLIS} ms:
- * otherwise each read would connect to a node that is down or too old to answer.
+ * otherwise each read would connect to a node that is down.
  *
- * <p>A stream names the peer that it is meant for, and any other node refuses it ({@link RecipientPatch}). Older nodes
- * don't check that, so their answers pass through {@link AnonymousAnswers}.
+ * <p>A stream names the peer that it is meant for, and any other node refuses it ({@link RecipientPatch}). An answer
+ * that does not confirm this check fails with an {@link OldPeerException}.
  */
 public final class LogPositionClient implements AutoCloseable {
     private static final long SWEEP_MILLIS = 50;
@@ -70,7 +68,6 @@ public final class LogPositionClient implements AutoCloseable {
     private final LongSupplier silenceTimeoutNanos;
     private final @Nullable SslContext tls;
     private final Map<Target, PeerStream> streams = new ConcurrentHashMap<>();
-    private final AnonymousAnswers<Target> anonymous = new AnonymousAnswers<>();
     private final Thread sweeper = Thread.ofVirtual().name("peer-questions").unstarted(this::failOverdue);
 
     private final Semaphore requestSent = new Semaphore(0);
@@ -152,10 +149,8 @@ public final class LogPositionClient implements AutoCloseable {
 
     /** The requests to one node, and their stream. */
     private final class PeerStream implements StreamObserver<byte[]> {
-        private final Target target;
         private final int firstAnswerFactor;
         private final ManagedChannel channel;
-        private final ClientCall<byte[], byte[]> call;
         private final AtomicReference<Metadata> answerHeaders = new AtomicReference<>(new Metadata());
         private final StreamObserver<byte[]> requests;
         private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
@@ -166,7 +161,6 @@ public final class LogPositionClient implements AutoCloseable {
         private record PendingRequest(long sinceNanos, long timeoutNanos, CompletableFuture<LogPosition> answer) {}
 
         private PeerStream(Target target, int firstAnswerFactor) {
-            this.target = target;
             this.firstAnswerFactor = firstAnswerFactor;
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target.address())
                     .proxyDetector(_ -> null)
@@ -177,7 +171,7 @@ public final class LogPositionClient implements AutoCloseable {
                     : builder.sslContext(tls).build();
             Metadata headers = new Metadata();
             headers.put(RecipientPatch.HEADER, target.id().toByteString().toByteArray());
-            call = ClientInterceptors.intercept(
+            ClientCall<byte[], byte[]> call = ClientInterceptors.intercept(
                             channel,
                             MetadataUtils.newAttachHeadersInterceptor(headers),
                             MetadataUtils.newCaptureMetadataInterceptor(answerHeaders, new AtomicReference<>()))
@@ -241,9 +235,6 @@ public final class LogPositionClient implements AutoCloseable {
         @Override
         public void onNext(byte[] bytes) {
             hasAnswered = true;
-            if (!Objects.requireNonNull(answerHeaders.get()).containsKey(RecipientPatch.HEADER)) {
-                endIfAnotherPeerSharesTheNode();
-            }
             PendingRequest request;
             synchronized (this) {
                 request = waiting.poll();
@@ -252,21 +243,14 @@ public final class LogPositionClient implements AutoCloseable {
                 return;
             }
             try {
-                request.answer().complete(LogPosition.decode(bytes));
+                if (Objects.requireNonNull(answerHeaders.get()).containsKey(RecipientPatch.HEADER)) {
+                    request.answer().complete(LogPosition.decode(bytes));
+                } else {
+                    request.answer().completeExceptionally(new OldPeerException(LogPosition.levelOfOldNode(bytes)));
+                }
             } catch (CorruptDataException e) {
                 request.answer().completeExceptionally(e);
             }
-        }
-
-        /** Ends both streams, because either may be the one that has reached the wrong node. */
-        private void endIfAnotherPeerSharesTheNode() {
-            SocketAddress from = Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-            anonymous.onAnswer(target, from, System.nanoTime()).ifPresent(other -> {
-                Status reason = Status.UNAVAILABLE.withDescription(
-                        "the node at " + from + " answers for both " + target.id() + " and " + other.id());
-                end(reason);
-                Objects.requireNonNull(streams.get(other)).end(reason);
-            });
         }
 
         private void end(Status reason) {
@@ -274,7 +258,11 @@ public final class LogPositionClient implements AutoCloseable {
         }
 
         @Override
-        public void onError(Throwable failure) {
+        public void onError(Throwable cause) {
+            // the first release does not have this call
+            Throwable failure = Status.fromThrowable(cause).getCode() == Status.Code.UNIMPLEMENTED
+                    ? new OldPeerException(FormatLevel.LEVEL_1.number())
+                    : cause;
             List<PendingRequest> unanswered;
             synchronized (this) {
                 if (endedBy == null) {

@@ -1,7 +1,6 @@
 package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.FormatSupport;
-import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.raft.budget.StateBudget;
 import io.groupmembership.protocol.api.RaftState;
 import java.time.Duration;
@@ -23,12 +22,12 @@ public record NewPeerQuery(
         return new PeerFormatQuery(division, positions).query(RaftPeers.peer(peer), timeout);
     }
 
-    /** Completes with the reason why the peer can't hold the state, or empty if it can or reports no capacity. */
+    /** Completes with the reason why the peer can't hold the state, or empty if it can or does not answer. */
     public CompletableFuture<Optional<String>> capacityRefusal(RaftState.Peer peer, Duration timeout) {
         RaftPeer target = RaftPeers.peer(peer);
         return positions
                 .request(target, timeout)
-                .thenApply(LogPosition::capacity)
+                .thenApply(position -> Optional.of(position.capacity()))
                 .exceptionally(_ -> Optional.empty())
                 .thenApplyAsync(
                         capacity -> capacity.flatMap(size -> budget.refusalOf(RaftPeers.nodeId(target.getId()), size)),

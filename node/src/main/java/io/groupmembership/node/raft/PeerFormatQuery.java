@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
 import java.time.Duration;
@@ -10,7 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Asks the nodes of the configuration which format levels they accept. Answers are not cached: a restart changes them.
@@ -33,9 +31,6 @@ record PeerFormatQuery(RaftServer.Division division, LogPositionClient positions
                 .request(peer, timeout)
                 .thenApply(LogPosition::formats)
                 .thenApply(Optional::of)
-                .exceptionally(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                        // the first release does not implement this call
-                        ? Optional.of(FormatSupport.upTo(FormatLevel.LEVEL_1))
-                        : Optional.empty());
+                .exceptionally(OldPeerException::formatsOf);
     }
 }

@@ -3,7 +3,6 @@ package io.groupmembership.node.raft;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.StateSize;
@@ -131,6 +130,11 @@ public final class RaftNode implements Replica {
     private final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-checks").daemon().factory());
 
+    private final FormatFloor floor = new FormatFloor(
+            this,
+            request -> requireStarted().commit.submit(request),
+            oldNodes -> LeadershipTransfer.transferToOneOf(oldNodes, requireStarted().server, requireStarted().division),
+            scheduler);
     private final ProgressWatchdog watchdog = new ProgressWatchdog();
     private final long leaderOrigin = new SecureRandom().nextLong();
     private final AtomicLong leaderBatches = new AtomicLong();
@@ -156,7 +160,8 @@ public final class RaftNode implements Replica {
             CommitQueues commit,
             LogPositionClient positions,
             ReadIndexRounds reads,
-            PeerConditions conditions) {}
+            PeerConditions conditions,
+            CapacityPoller capacities) {}
 
     /** @param tls TLS for the connections to other nodes; plain text if empty */
     public RaftNode(
@@ -284,13 +289,13 @@ public final class RaftNode implements Replica {
         mailbox.connect(new PeerMessageSender(division, client, reconnector, mailbox::deliver));
         PeerConditions conditions =
                 new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
-        running = new ServerParts(server, division, sender, commit, positions, reads, conditions);
+        CapacityPoller capacities = new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability);
+        running = new ServerParts(server, division, sender, commit, positions, reads, conditions, capacities);
         watchdog.start(division, conditions, this::startingNanos, () -> LeadershipTransfer.stepDown(server, division));
         PeriodicJobs.schedule(
                 checks,
                 Duration.ZERO,
-                CapacityPoller.PERIOD,
-                new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability));
+                CapacityPoller.PERIOD, capacities);
         PeriodicJobs.schedule(
                 checks,
                 ThreadSupervisor.PERIOD,
@@ -341,6 +346,7 @@ public final class RaftNode implements Replica {
     /** Makes this node ready once it has applied what the others know, because its saved state may be old. */
     private void catchUp(CommitQueues commit) {
         CompletableFuture<Void> reached = commit.barrier()
+                .thenComposeAsync(_ -> floor.decide(), scheduler)
                 .thenCompose(_ -> enterRecoveryEpoch(commit))
                 .thenComposeAsync(
                         _ -> new InitialFormatLevel(identity, this, scheduler).raiseIfNew(formats), scheduler);
@@ -369,26 +375,14 @@ public final class RaftNode implements Replica {
             return CompletableFuture.completedFuture(null);
         }
         RecoveryRecord own = identity.ownRecovery().get();
+        Command recover = new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true);
         long leaseMillis = holder.read(longestLease);
         LOG.info("waiting {} ms for the longest lease to expire before this cluster continues", leaseMillis);
         return CompletableFuture.runAsync(
                         () -> {}, CompletableFuture.delayedExecutor(leaseMillis, TimeUnit.MILLISECONDS))
-                .thenCompose(_ -> commit.submit(new CommandRequest(Optional.empty(), recoverCommand(own))))
+                .thenCompose(_ -> commit.submit(new CommandRequest(Optional.empty(), recover)))
                 .thenCompose(_ -> commit.barrier())
                 .thenAccept(_ -> epochReached = true);
-    }
-
-    /**
-     * Builds the command that records a recovery. The survivor is the only node, so only its own gm.max-format-level
-     * matters.
-     */
-    private Command recoverCommand(RecoveryRecord own) {
-        if (formats.allows(FormatLevel.LEVEL_3)
-                || holder.read(MembershipState::level).includes(FormatLevel.LEVEL_3)) {
-            return new Command.Recover(own.recoveryEpoch(), own.provenIncarnation(), true);
-        }
-        // the older form renews no tokens; if no join counts as proven, all members join again and get new ones
-        return new Command.Recover(own.recoveryEpoch(), 0, false);
     }
 
     private final class StateMachineCallbacks implements MembershipStateMachine.Callbacks {
@@ -654,11 +648,12 @@ public final class RaftNode implements Replica {
                 parts.division,
                 caughtUp,
                 contents.orElse(null),
-                volumeSupervisor.loss().or(watchdog::stall).orElse(null),
+                volumeSupervisor.loss().or(watchdog::stall).or(floor::stall).orElse(null),
                 settlingNodes,
                 budget.limits(),
                 formation.awaitedPeers(),
                 Stream.of(
+                                parts.capacities.warning().stream(),
                                 RememberingResolver.warning().stream(),
                                 QueuedOutput.STANDARD.warning().stream(),
                                 otherWarnings.get().stream(),
@@ -709,7 +704,7 @@ public final class RaftNode implements Replica {
 
     @Override
     public boolean servesClients() {
-        return formation.isOpen() && epochReached;
+        return formation.isOpen() && epochReached && floor.isOpen();
     }
 
     /** Records that one of the node's loops has run, and how soon it should run again. */

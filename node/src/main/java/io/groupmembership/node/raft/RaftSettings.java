@@ -27,9 +27,7 @@ final class RaftSettings {
     /** The largest log entry: a batch of joins from the largest request body, with its stamp. */
     static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("8MB");
 
-    /**
-     * The largest gRPC message. Leaders of 0.2.0 and older send snapshot chunks that are a few bytes above 16 MiB.
-     */
+    /** The largest gRPC message. */
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("17MB");
 
     private static final long LOG_BYTES = 64L * 1024 * 1024;
@@ -137,8 +135,7 @@ final class RaftSettings {
         // so Ratis asks after each round of entries, and Snapshotter decides
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // with its header, a chunk of the default size is larger than older nodes accept. On a slow link, a large chunk
-        // also looks like silence
+        // on a slow link, a chunk of the default size looks like silence
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("512KB"));
         // otherwise, while one peer is down, all others keep every log entry
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);

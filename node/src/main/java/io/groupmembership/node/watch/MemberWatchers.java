@@ -78,7 +78,7 @@ class MemberWatchers implements StateListener {
         private boolean writing;
         private boolean ended;
 
-        /** @param instance empty for an older agent, which gets only its shards here */
+        /** @param instance empty for a stream of only the shards */
         MemberWatcher(
                 EventStreamResponse stream,
                 GroupKey group,

@@ -31,6 +31,6 @@ class ExtraKvPermissionTest {
                 .match(method, "/v1/namespaces/shop" + path)
                 .orElseThrow();
         return ExtraKvPermission.of(
-                caller, match, match.operation().attributes(match.parameters(), false), "values"::equals);
+                caller, match, match.operation().attributes(match.parameters(), _ -> false), "values"::equals);
     }
 }

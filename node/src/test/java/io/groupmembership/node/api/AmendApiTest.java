@@ -203,16 +203,13 @@ class AmendApiTest {
     }
 
     @Test
-    void onlyARequestWithoutTokenKeyAndUserAgentWaitsForTheLease() throws IOException {
+    void onlyARequestWithoutTokenKeyAndUserAgentIsRefused() throws IOException {
         int a = joinWithAgent("a");
-        assertThat(asAgent(a, "{\"lead\":false}", ""))
-                .startsWith("HTTP/1.1 200")
-                .contains("\"leadOrder\":" + a);
         amend("a", "{\"drained\":true}").statusCode(200);
 
         assertThat(asAgent(a, "{\"lead\":false}", ""))
                 .startsWith("HTTP/1.1 503")
-                .containsIgnoringCase("Retry-After: ");
+                .contains("upgrade it");
         given().get(path).then().body("leader", equalTo("a"));
 
         assertThat(asAgent(a, "{\"lead\":false}", "Idempotency-Key: k"))

@@ -3,42 +3,20 @@ package io.groupmembership.node.api;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.equalTo;
 
-import io.groupmembership.membership.FormatLevel;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import jakarta.inject.Inject;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An agent says how its command has ended when it leaves. */
 @QuarkusTest
-@TestProfile(CommandResultApiTest.OwnNode.class)
+@TestProfile(InMemoryNode.class)
 @Tag("slow")
 class CommandResultApiTest {
     private final String path = "/v1/namespaces/default/groups/job-" + UUID.randomUUID();
-
-    /** Other tests rely on a low format level. */
-    public static class OwnNode extends InMemoryNode {}
-
-    @Inject
-    InMemoryReplica replica;
-
-    @Test
-    void belowLevel8TheResultIsDroppedAndTheLevelStays() {
-        replica.beginAnew();
-
-        given().delete(path + "/members/a?exitCode=7&ranMillis=1&incarnation=" + join())
-                .then()
-                .statusCode(200);
-
-        given().get(path + "/removals").then().body("removals[0].why", equalTo("it left"));
-        given().get(path + "/leaders").then().body("recorded", equalTo(false));
-    }
 
     private int join() {
         return given().contentType("application/json")
@@ -51,7 +29,6 @@ class CommandResultApiTest {
     @ParameterizedTest
     @CsvSource({"0, 0, 0.0 s", "7, 3200, 3.2 s", "137, 61000, 1 min 1 s", "-1, 90060000, 25 h 1 min"})
     void theResultIsRecordedWithTheRemovalAndTheTerm(int exitCode, int millis, String time) {
-        replica.submitTogether(List.of(FormatLevel.LEVEL_8.raisingCommand()));
         given().delete(path + "/members/a?incarnation=" + join() + "&exitCode=" + exitCode + "&ranMillis=" + millis)
                 .then()
                 .statusCode(200);
@@ -62,6 +39,7 @@ class CommandResultApiTest {
                 .body("removals[0].why", equalTo(why))
                 .body("removals[0].command", equalTo(Map.of("exitCode", exitCode, "ranMillis", millis)));
         given().get(path + "/leaders").then().body("terms[0].end.why", equalTo("left: " + why));
+        given().get(path + "/leaders?brief=true").then().body("terms[0].end.why", equalTo("left"));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.groupmembership.node.api;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
@@ -66,13 +67,19 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     private volatile Optional<FormatSupport> formats = Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty()));
 
     private final Queue<Command> overtaking = new ConcurrentLinkedQueue<>();
-    private final Queue<Class<?>> failing = new ConcurrentLinkedQueue<>();
+
+    private final FormatLevel firstLevel;
 
     public InMemoryReplica() {
+        this(FormatLevel.FLOOR);
+    }
+
+    public InMemoryReplica(FormatLevel firstLevel) {
+        this.firstLevel = firstLevel;
         register();
     }
 
-    /** Replaces the state with that of a new cluster, at format level 1. */
+    /** Replaces the state with that of a new cluster, at the lowest format level at which nodes serve. */
     public void beginAnew() {
         CompletableFuture.runAsync(
                         () -> {
@@ -94,11 +101,6 @@ public class InMemoryReplica implements Replica, RaftAdministration {
         overtaking.add(command);
     }
 
-    /** Lets the next request with such a command fail, as without a majority. */
-    public void failNext(Class<? extends Command> kind) {
-        failing.add(kind);
-    }
-
     private void register() {
         apply(List.of(new CommandRequest(
                 Optional.empty(),
@@ -106,7 +108,8 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                         "node-1",
                         "http://127.0.0.1:7701",
                         "127.0.0.1:7731",
-                        NodeRecord.hashKey("node-1", "http://127.0.0.1:7701", "test")))));
+                        NodeRecord.hashKey("node-1", "http://127.0.0.1:7701", "test"))),
+                new CommandRequest(Optional.empty(), firstLevel.raisingCommand())));
     }
 
     /** Also applies an entry: this log has no ticks, so short outages in a row would look like one long outage. */
@@ -130,10 +133,7 @@ public class InMemoryReplica implements Replica, RaftAdministration {
         formats = answer;
     }
 
-    private CompletableFuture<Result> append(CommandRequest request) {
-        if (failing.remove(request.command().getClass())) {
-            return CompletableFuture.failedFuture(new UnavailableException("no majority of the nodes answered", false));
-        }
+    public CompletableFuture<Result> append(CommandRequest request) {
         Command first = overtaking.poll();
         if (first != null) {
             submitTogether(List.of(first));

@@ -11,7 +11,6 @@ import static org.hamcrest.Matchers.not;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
-import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -23,9 +22,6 @@ import io.restassured.response.ValidatableResponse;
 import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,30 +42,13 @@ class KeptAndDeletedApiTest {
     @BeforeEach
     @AfterEach
     void beginAnew() {
-        hold(OptionalInt.empty());
         replica.beginAnew();
     }
 
-    private void hold(OptionalInt level) {
-        replica.setFormats(Optional.of(FormatSupport.ofThisRelease(level)));
-    }
-
     private static ValidatableResponse join(boolean keep, String version) {
-        return join(keep, version, UUID.randomUUID().toString());
-    }
-
-    private static ValidatableResponse join(boolean keep, String version, String key) {
         return given().contentType("application/json")
-                .header("Idempotency-Key", key)
                 .body(Map.of("memberId", "a", "address", "10.0.0.1:80", "keep", keep, "metadata", Map.of("v", version)))
                 .post(PATH + "/members")
-                .then();
-    }
-
-    private static ValidatableResponse drain() {
-        return given().contentType("application/json")
-                .body(Map.of("drained", true))
-                .post(PATH + "/members/a")
                 .then();
     }
 
@@ -87,10 +66,6 @@ class KeptAndDeletedApiTest {
                 WEB, "a", a.incarnation(), a.assignmentEpoch(), LeaveReason.CRASHED, Evidence.NONE)))));
     }
 
-    private int level() {
-        return replica.read(MembershipState::level).number();
-    }
-
     private List<Map<String, String>> keptMetadata() {
         return replica.read(state -> KeptMembers.list(state, "", 10)).stream()
                 .map(kept -> kept.spec().metadata())
@@ -105,85 +80,6 @@ class KeptAndDeletedApiTest {
         join(true, "2").statusCode(200).body("incarnation", equalTo(incarnation));
 
         assertThat(replica.read(MembershipState::appliedIndex)).isEqualTo(before + 2);
-        assertThat(keptMetadata()).containsExactly(Map.of("v", "2"));
-        assertThat(level()).isEqualTo(4);
-    }
-
-    @Test
-    void aJoinWithoutKeepLeavesTheWayBackOpen() {
-        join(false, "1").statusCode(201);
-        leave().statusCode(200);
-
-        assertThat(level()).isEqualTo(1);
-    }
-
-    @Test
-    void whileTheLevelIsHeldMembersAreKeptInTheOldForm() {
-        hold(OptionalInt.of(3));
-
-        join(true, "1", "first").statusCode(201);
-        join(true, "2").statusCode(200);
-        join(true, "1", "first").statusCode(201);
-        drain().statusCode(200);
-        crash();
-
-        assertThat(keptMetadata()).containsExactly(Map.of("v", "2"));
-        leave().statusCode(204);
-        assertThat(keptMetadata()).isEmpty();
-        assertThat(level()).isEqualTo(2);
-    }
-
-    @Test
-    void whileTheLevelIsHeldARepetitionFinishesAJoinWhoseSecondWriteFailed() {
-        hold(OptionalInt.of(3));
-        replica.failNext(Command.KvPut.class);
-        join(true, "1", "k").statusCode(503);
-
-        join(true, "1", "k").statusCode(201);
-
-        assertThat(keptMetadata()).hasSize(1);
-    }
-
-    @Test
-    void aSilentNodeCausesNoWeakerFormAndDoesNotStopALeave() {
-        replica.setFormats(Optional.empty());
-        join(true, "1").statusCode(503).body("detail", containsString("node-1 does not answer"));
-        assertThat(keptMetadata()).isEmpty();
-
-        join(false, "1").statusCode(201);
-        // the older form would replace the member
-        join(false, "2").statusCode(503);
-        leave().statusCode(200);
-
-        hold(OptionalInt.of(3));
-        join(true, "1").statusCode(201);
-        drain().statusCode(200);
-        replica.setFormats(Optional.empty());
-        // the older form would lose this change in a crash
-        given().contentType("application/json")
-                .body(Map.of("drained", false))
-                .post(PATH + "/members/a")
-                .then()
-                .statusCode(503);
-        leave().statusCode(200);
-        assertThat(level()).isEqualTo(2);
-    }
-
-    @Test
-    void aMemberThatWasKeptInTheOldFormKeepsLaterChanges() {
-        hold(OptionalInt.of(1));
-        join(true, "1").statusCode(201);
-        hold(OptionalInt.empty());
-
-        join(true, "1").statusCode(200);
-        assertThat(level()).as("after a join that changes nothing").isEqualTo(1);
-        given().contentType("application/json")
-                .body(Map.of("metadata", Map.of("v", "2")))
-                .post(PATH + "/members/a")
-                .then()
-                .statusCode(200);
-        crash();
-
         assertThat(keptMetadata()).containsExactly(Map.of("v", "2"));
     }
 
@@ -230,15 +126,12 @@ class KeptAndDeletedApiTest {
     }
 
     @Test
-    void aRefusedDeletionSaysWhyAndDoesNotRaiseTheLevel() {
+    void aRefusedDeletionSaysWhy() {
         delete().statusCode(404).body("type", endsWith(":unknown-group"));
         join(false, "1");
         delete().statusCode(409).body("type", endsWith(":group-not-empty")).body("detail", containsString("1 member"));
         leave();
-        hold(OptionalInt.of(3));
-        delete().statusCode(409).body("detail", containsString("needs format level 4"));
 
-        assertThat(level()).isEqualTo(1);
     }
 
     @Test

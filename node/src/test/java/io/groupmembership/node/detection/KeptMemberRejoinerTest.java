@@ -2,6 +2,9 @@ package io.groupmembership.node.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.LeaveReason;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
@@ -85,8 +88,8 @@ class KeptMemberRejoinerTest implements KeptMemberRejoiner.Actions {
 
     @Test
     void aMemberThatAnswersTwiceIsReadmittedOnce() {
-        submit(KeptMembers.keep(WEB, spec("a")));
-        submit(KeptMembers.keep(WEB, spec("b")));
+        keepAndCrash("a");
+        keepAndCrash("b");
         pass(Duration.ofMinutes(1));
         assertThat(joined).isEmpty();
 
@@ -100,7 +103,7 @@ class KeptMemberRejoinerTest implements KeptMemberRejoiner.Actions {
 
     @Test
     void oneAnswerIsNotEnough() {
-        submit(KeptMembers.keep(WEB, spec("a")));
+        keepAndCrash("a");
         answering.add("a");
         pass(Duration.ofSeconds(4));
         answering.clear();
@@ -111,8 +114,7 @@ class KeptMemberRejoinerTest implements KeptMemberRejoiner.Actions {
 
     @Test
     void aMemberThatHasLeftIsNoLongerProbedAndIsForgotten() {
-        submit(new Command.Join(WEB, List.of(new Command.Joiner(spec("a"), OptionalLong.empty()))));
-        submit(KeptMembers.keep(WEB, spec("a")));
+        submit(joinAndKeep("a"));
         submit(new Command.Leave(WEB, "a", OptionalLong.empty()));
         answering.add("a");
 
@@ -124,9 +126,9 @@ class KeptMemberRejoinerTest implements KeptMemberRejoiner.Actions {
 
     @Test
     void aMemberThatIsForgottenWhileItIsOutDoesNotComeBack() {
-        submit(KeptMembers.keep(WEB, spec("a")));
+        keepAndCrash("a");
         pass(Duration.ofSeconds(10));
-        submit(KeptMembers.forget(WEB, "a"));
+        submit(new Command.Leave(WEB, "a", OptionalLong.empty()));
         pass(Duration.ofSeconds(3));
 
         answering.add("a");
@@ -138,7 +140,7 @@ class KeptMemberRejoinerTest implements KeptMemberRejoiner.Actions {
     @Test
     void aProbeThatWasDroppedIsMadeAgainAndFewAreUnderWay() {
         for (int i = 0; i < 2_500; i++) {
-            submit(KeptMembers.keep(WEB, spec("m" + i)));
+            keepAndCrash("m" + i);
         }
         tellsFindings = false;
         pass(Duration.ofSeconds(10));
@@ -149,5 +151,16 @@ class KeptMemberRejoinerTest implements KeptMemberRejoiner.Actions {
         pass(Duration.ofMinutes(3));
 
         assertThat(joined).containsExactly("m2499");
+    }
+
+    private static Command joinAndKeep(String memberId) {
+        return new Command.Join(WEB, List.of(new Command.Joiner(spec(memberId), OptionalLong.empty(), true)));
+    }
+
+    private void keepAndCrash(String memberId) {
+        submit(joinAndKeep(memberId));
+        Member member = state.member(WEB, memberId).orElseThrow();
+        submit(new Command.Remove(List.of(new Command.Removal(
+                WEB, memberId, member.incarnation(), member.assignmentEpoch(), LeaveReason.CRASHED, Evidence.NONE))));
     }
 }

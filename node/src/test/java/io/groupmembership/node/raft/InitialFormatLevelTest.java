@@ -43,28 +43,43 @@ class InitialFormatLevelTest {
             cluster.start("node-1");
             cluster.start("node-2", OptionalInt.of(3));
             awaitFounded(cluster);
-            assertThat(level(cluster)).isEqualTo(FormatLevel.LEVEL_3);
+            assertThat(level(cluster)).isEqualTo(FormatLevel.FLOOR);
 
             cluster.register();
             cluster.stopAll();
             awaitFounded(cluster.startAll());
 
-            assertThat(level(cluster)).isEqualTo(FormatLevel.LEVEL_3);
+            assertThat(level(cluster)).isEqualTo(FormatLevel.FLOOR);
         }
     }
 
     @Test
     void aSilentFounderOnlyDelaysTheLevelAlsoIfTheOthersRestart() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3)) {
-            cluster.start("node-1", OptionalInt.of(5));
-            cluster.start("node-2", OptionalInt.of(5));
+            cluster.start("node-1", OptionalInt.of(8));
+            cluster.start("node-2", OptionalInt.of(8));
             cluster.register();
-            assertThat(level(cluster)).isEqualTo(FormatLevel.LEVEL_1);
+            assertThat(level(cluster)).isEqualTo(FormatLevel.FLOOR);
 
             cluster.stopAll();
             awaitFounded(cluster.startAll());
 
-            assertThat(level(cluster)).as("what the founders allowed at first").isEqualTo(FormatLevel.LEVEL_5);
+            assertThat(level(cluster)).as("what the founders allowed at first").isEqualTo(FormatLevel.FLOOR);
+        }
+    }
+
+    @Test
+    void aNewClusterServesWithoutOneFounderAndRisesOnceItAnswers() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3)) {
+            cluster.start("node-1");
+            cluster.start("node-2");
+            cluster.register();
+            assertThat(cluster.node(cluster.leader()).servesClients()).isTrue();
+            assertThat(level(cluster)).isEqualTo(FormatLevel.FLOOR);
+
+            cluster.start("node-3");
+
+            await().atMost(TestCluster.TIMEOUT).until(() -> level(cluster) == FormatLevel.LATEST);
         }
     }
 

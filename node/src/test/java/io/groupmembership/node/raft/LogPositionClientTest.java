@@ -2,9 +2,7 @@ package io.groupmembership.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.raft.configuration.StuckPeer;
@@ -46,7 +44,7 @@ class LogPositionClientTest {
     private Optional<Server> server = Optional.empty();
 
     private RaftPeer start() throws IOException {
-        server = Optional.of(builder.build().start());
+        server = Optional.of(builder.intercept(new StuckPeer.RecipientConfirmation(true)).build().start());
         return RaftPeer.newBuilder()
                 .setId("other")
                 .setAddress("127.0.0.1:" + server.get().getPort())
@@ -99,28 +97,12 @@ class LogPositionClientTest {
     }
 
     @Test
-    void anOlderNodeCountsForOnlyOnePeer() throws Exception {
-        try (StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_8))) {
-            RaftPeer first = RaftPeers.peer(older.peer());
-            RaftPeer second = RaftPeer.newBuilder(first).setId("another").build();
-
-            assertThat(positions.request(first, LONG)).succeedsWithin(LONG);
-            assertThatThrownBy(() -> positions.request(second, LONG).join()).hasMessageContaining("answers for both");
-
-            await("the first peer counts again on a new connection")
-                    .ignoreExceptions()
-                    .until(() -> positions.request(first, LONG).join().formats().known() == 8);
+    void aPositionWithoutItsRecipientNeverCountsButTellsTheLevel() throws Exception {
+        try (StuckPeer old = new StuckPeer(FormatSupport.ofOldRelease(7))) {
+            assertThatThrownBy(() -> positions.request(RaftPeers.peer(old.peer()), LONG).join())
+                    .extracting(OldPeerException::formatsOf)
+                    .isEqualTo(Optional.of(FormatSupport.ofOldRelease(7)));
         }
-    }
-
-    @Test
-    void anOlderNodesAddressCanPassToAnotherPeer() {
-        AnonymousAnswers<String> answers = new AnonymousAnswers<>();
-        InetSocketAddress from = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-
-        assertThat(answers.onAnswer("a", from, 0)).isEmpty();
-        assertThat(answers.onAnswer("b", from, Duration.ofSeconds(5).toNanos())).contains("a");
-        assertThat(answers.onAnswer("b", from, Duration.ofSeconds(6).toNanos())).isEmpty();
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.groupmembership.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.groupmembership.membership.FormatLevel;
+import java.util.OptionalInt;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.NodeIdentity;
@@ -139,7 +139,7 @@ class PeerResetTest {
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("MiB more");
 
-        try (StuckPeer stuck = new StuckPeer(FormatSupport.upTo(FormatLevel.LATEST))) {
+        try (StuckPeer stuck = new StuckPeer(FormatSupport.ofThisRelease(OptionalInt.empty()))) {
             var _ = admit(stuck.peer());
             Awaitility.await().until(() -> leader.knownFollowers().containsKey("node-9"));
             assertThatThrownBy(() -> removed.reset(remaining, 0)).hasMessageContaining("the configuration is changing");

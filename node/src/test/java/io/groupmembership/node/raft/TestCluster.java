@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft;
 
+import io.groupmembership.membership.FormatLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -162,10 +163,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Leaves the volumes of a cluster that is at the first format level, like one that an older release has founded.
+     * Leaves the volumes of a cluster that is at the lowest format level, like one that an older release has founded.
      */
-    public TestCluster foundAtFirstLevel() {
-        nodeIds().forEach(nodeId -> start(nodeId, OptionalInt.of(1)));
+    public TestCluster foundAtFloor() {
+        nodeIds().forEach(nodeId -> start(nodeId, OptionalInt.of(FormatLevel.FLOOR.number())));
         register();
         stopAll();
         return this;

@@ -103,8 +103,7 @@ class WrongPeerTest {
                         .positions()
                         .request(asked, ANSWER_TIMEOUT)
                         .join()
-                        .capacity()
-                        .isPresent());
+                        .capacity().memoryBytes() > 0);
         exchanges.put(
                 "format levels",
                 () -> Objects.requireNonNull(

@@ -94,11 +94,7 @@ final class NodeAdminClient {
     }
 
     void reset(String podAddress, ResetRequest request) throws IOException, InterruptedException {
-        HttpResponse<byte[]> answer = exchange(podAddress, "POST", "/v1/raft/reset", request, RESET_TIMEOUT);
-        if (answer.statusCode() == 404) {
-            throw new NodeRefusedException("the node's image is older than 0.5.0");
-        }
-        requireSuccess(answer);
+        send(podAddress, "POST", "/v1/raft/reset", request, RESET_TIMEOUT);
     }
 
     void configure(String podAddress, ConfigurationRequest request) throws IOException, InterruptedException {
@@ -109,11 +105,11 @@ final class NodeAdminClient {
         send(podAddress, "POST", "/v1/raft/leader", new LeaderRequest(toNodeId), COMMAND_TIMEOUT);
     }
 
-    /** Why the nodes would refuse a policy; empty if they would accept it, or are too old to tell. */
+    /** Why the nodes would refuse a policy; empty if they would accept it. */
     Optional<String> checkPolicy(String podAddress, Policy policy) throws IOException, InterruptedException {
         HttpResponse<byte[]> answer = exchange(podAddress, "POST", "/v1/policy/check", policy, QUERY_TIMEOUT);
         return switch (answer.statusCode()) {
-            case 204, 404 -> Optional.empty();
+            case 204 -> Optional.empty();
             case 400 -> Optional.of(detail(answer));
             default -> throw new IOException(detail(answer));
         };

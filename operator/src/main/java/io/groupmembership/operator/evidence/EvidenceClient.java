@@ -40,8 +40,8 @@ final class EvidenceClient {
         int removed = post(group, "/evidence", withLookup(ended, PodLookup.NONE));
         try {
             return removed + post(group, "/evidence:look", withLookup(ended, PodLookup.PREFERRED, PodLookup.REQUIRED));
-        } catch (UnknownPath e) {
-            // all nodes have an older version, or lack permission to read pods
+        } catch (NoPodCheck e) {
+            // the nodes lack permission to read pods
             return removed + post(group, "/evidence", withLookup(ended, PodLookup.PREFERRED));
         }
     }
@@ -78,9 +78,6 @@ final class EvidenceClient {
             if (answer.status() == 200 || answer.status() == 201) {
                 return Optional.empty();
             }
-            if (answer.code().equals("not-found")) {
-                throw new UnknownPath("the nodes run an older release: upgrade them");
-            }
             String reason = answer.problem().map(Problem::detail).orElseGet(answer::described);
             if (answer.status() == 429 || answer.status() >= 500) {
                 throw new IOException(reason);
@@ -94,18 +91,18 @@ final class EvidenceClient {
                 "POST", "/v1/namespaces/" + group.namespace() + "/groups/" + group.name() + path, Map.of(), body);
     }
 
-    /** The node's version is too old for the request; another node may have a newer one. */
-    private static final class UnknownPath extends IOException {
+    /** The node does not check pods; another one may. */
+    private static final class NoPodCheck extends IOException {
         private static final long serialVersionUID = 1L;
 
-        UnknownPath(String message) {
+        NoPodCheck(String message) {
             super(message);
         }
     }
 
     private static int removed(Answer answer) throws IOException {
         if (answer.status() == 404) {
-            throw new UnknownPath(answer.server() + " does not check pods");
+            throw new NoPodCheck(answer.server() + " does not check pods");
         }
         if (answer.status() != 200) {
             throw new IOException(answer.server() + " answered with status " + answer.status());

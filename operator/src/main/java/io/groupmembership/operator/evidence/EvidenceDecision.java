@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>A member's metadata identifies the run of the application that it belongs to. If other containers are running now,
  * or none, that run is over, even if the operator notices it late.
  *
- * <p>A member that an older node admitted has no run in its metadata. Then this relies on the containers that were seen
+ * <p>A member whose node could not read its pod has no run in its metadata. Then this relies on the containers that were seen
  * running while the member was in the view, and a kubelet must report that each of them has ended.
  *
  * <p>A pod that was deleted, is unreachable, or has lost its label proves nothing: its processes may still run. Neither
@@ -58,7 +58,7 @@ final class EvidenceDecision {
         /** The containers may run again by now. */
         PREFERRED,
         /**
-         * Only nodes that check the pod may act on this. Older nodes would end a membership at once, even if the
+         * Only nodes that check the pod may act on this. Others would end a membership at once, even if the
          * containers run again, and would readmit a pod that does not run.
          */
         REQUIRED
@@ -79,7 +79,7 @@ final class EvidenceDecision {
     }
 
     /**
-     * Finds a member whose application has never run: an older node or webhook admitted its pod too early. Ignores
+     * Finds a member whose application has never run: a node that could not read its pod admitted it too early. Ignores
      * applications that are just starting.
      */
     static Optional<Termination> neverRan(PodInfo pod, MirroredMember member) {

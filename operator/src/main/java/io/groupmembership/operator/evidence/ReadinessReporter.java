@@ -178,7 +178,7 @@ public final class ReadinessReporter implements AutoCloseable {
         marked.put(PodRun.TERMINATING, "true");
         int status = updateMember(
                 group, member, keepsLead ? Map.of("metadata", marked) : Map.of("metadata", marked, "drained", true));
-        // older nodes refuse the mark, so only a drain keeps shards away
+        // full metadata has no room for the mark, and then only a drain keeps shards away
         if (status == 400 && (!keepsLead || mirror.hasShards(group))) {
             updateMember(group, member, Map.of("drained", true));
         } else if (status == 409) {

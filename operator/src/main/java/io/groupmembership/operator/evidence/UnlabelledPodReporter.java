@@ -36,7 +36,7 @@ public final class UnlabelledPodReporter implements AutoCloseable {
     private final ScheduledExecutorService executor;
     private final Set<GroupKey> changed = ConcurrentHashMap.newKeySet();
 
-    /** Groups that had such members at their last check: the node may have failed, or be of an older release. */
+    /** Groups that had such members at their last check: the node may have failed. */
     private final Set<GroupKey> unsettled = ConcurrentHashMap.newKeySet();
 
     private final Consumer<GroupKey> viewListener = changed::add;

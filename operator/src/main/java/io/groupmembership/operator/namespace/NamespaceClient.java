@@ -56,8 +56,6 @@ record NamespaceClient(AnyNodeClient node) {
     }
 
     private static String detail(Answer answer) {
-        return answer.status() == HttpURLConnection.HTTP_NOT_FOUND
-                ? "the nodes run an older release: upgrade them"
-                : answer.problem().map(Problem::detail).orElseGet(answer::described);
+        return answer.problem().map(Problem::detail).orElseGet(answer::described);
     }
 }

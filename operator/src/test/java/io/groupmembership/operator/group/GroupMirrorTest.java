@@ -415,7 +415,7 @@ final class GroupMirrorTest {
     }
 
     @Test
-    void onOlderNodesATerminatingLeaderIsDrainedIfTheyKnowOfShards() {
+    void aTerminatingLeaderWithoutRoomForTheMarkIsDrainedIfItsGroupHasShards() {
         node.setShards(4);
         joins("a");
         awaitEndpoints("all", "a");

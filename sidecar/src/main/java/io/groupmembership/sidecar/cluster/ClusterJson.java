@@ -1,5 +1,8 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
+import java.util.ArrayList;
+import java.util.List;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -22,6 +25,9 @@ public final class ClusterJson {
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
+
+    /** Ten times what a node keeps of a group. */
+    private static final int MAX_TERMS = 10_000;
 
     private ClusterJson() {}
 
@@ -90,6 +96,24 @@ public final class ClusterJson {
         JoinResponse.Lease lease = lease(JsonFields.of(body), "");
         expect(lease.intervalMillis() > 0 && lease.misses() > 0);
         return lease;
+    }
+
+    /** Reads the terms of a group's leaders. */
+    public static List<SkipCheck.Term> terms(InputStream body) throws IOException {
+        List<SkipCheck.Term> terms = new ArrayList<>();
+        try (JsonParser json = parser(body)) {
+            expect(json.nextToken() == JsonToken.START_OBJECT);
+            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+                boolean isList = json.nextToken() == JsonToken.START_ARRAY && field.equals("terms");
+                while (isList && json.nextToken() == JsonToken.START_OBJECT) {
+                    JsonFields term = new JsonFields(json);
+                    terms.add(new SkipCheck.Term(term.text("memberId").orElse(""), term.number("view"), term.number("end.view")));
+                    expect(terms.size() <= MAX_TERMS);
+                }
+                json.skipChildren();
+            }
+        }
+        return terms;
     }
 
     private static JoinResponse.Lease lease(JsonFields fields, String prefix) throws IOException {

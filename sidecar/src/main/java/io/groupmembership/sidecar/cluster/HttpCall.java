@@ -212,7 +212,7 @@ public final class HttpCall implements Closeable {
     /** Tries all addresses, because a node may listen on only some of them. The order is random, to share the load. */
     private DeadlineSocket connect(Duration connectTimeout, long endNanos) throws IOException {
         Optional<String> expectedHash = clusterHash.flatMap(AtomicReference::get);
-        // without TLS, nothing can confirm a remembered address before the first response, or if the nodes are older
+        // without TLS, nothing can confirm a remembered address before the first response
         boolean needsFresh = clusterHash.isPresent() && expectedHash.isEmpty();
         RememberedName.Answer answer =
                 lookup.resolve(node.place().host(), Duration.ofNanos(endNanos - System.nanoTime()), needsFresh);

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.cluster;
 
+import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls;
@@ -47,7 +48,11 @@ public final class NodeList {
 
     private HttpCall call(ServerUrl node, NodeTransport chosen) {
         nodes.forEach(any -> HostNames.prefetch(any.place().host()));
-        return new HttpCall(node, chosen, HostNames::resolve, signer).toCluster(clusterHash);
+        return new HttpCall(node, chosen, HostNames::resolve, this::signed).toCluster(clusterHash);
+    }
+
+    private NodeRequest signed(NodeRequest request) {
+        return signer.apply(request).with("User-Agent", "gm-agent/" + Release.VERSION);
     }
 
     /** Creates a call that shares a connection with those before and after it. Its request may arrive twice. */

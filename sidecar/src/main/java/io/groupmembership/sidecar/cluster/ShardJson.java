@@ -9,21 +9,12 @@ import io.groupmembership.protocol.lease.Grant;
 import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.shard.MemberShards;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The JSON that an agent exchanges about shards. */
 public final class ShardJson {
     private ShardJson() {}
-
-    /** Reads an event of an older node's stream of lists. */
-    public static ShardList list(InputStream data) throws IOException {
-        try (JsonParser json = ClusterJson.parser(data)) {
-            json.nextToken();
-            return list(json);
-        }
-    }
 
     /** Reads the object at which the parser stands. */
     static ShardList list(JsonParser json) throws IOException {

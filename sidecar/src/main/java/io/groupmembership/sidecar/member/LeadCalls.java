@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.cluster.ClusterJson;
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -11,16 +13,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
-/** Sends the requests that let the next member lead: those of the {@link Candidacy}, and lease releases. */
+/** Sends the requests about the lead: those of the {@link Candidacy} and the {@link SkipCheck}, and lease releases. */
 final class LeadCalls {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeList nodes;
     private final MemberPaths paths;
     private final LockedAgentState state;
-    private final UUID keyPrefix = UUID.randomUUID();
 
     LeadCalls(NodeList nodes, MemberPaths paths, LockedAgentState state) {
         this.nodes = nodes;
@@ -33,8 +33,27 @@ final class LeadCalls {
                         .leadRequests()
                         .next()
                         .<Runnable>map(request -> () -> send(request))
-                        .or(() -> agent.lifecycle().nextRelease().map(promise -> () -> releaseLease(promise))))
+                        .or(() -> agent.lifecycle().nextRelease().map(promise -> () -> releaseLease(promise)))
+                        .or(() -> agent.lifecycle().skipCheck().reads().next().map(read -> () -> readTerms(read.content()))))
                 .run();
+    }
+
+    private void readTerms(long token) {
+        HttpCall call = nodes.idempotentCall(nodes.current());
+        try (call) {
+            call.send(
+                    NodeRequest.get(paths.leaders()),
+                    CONNECT_TIMEOUT,
+                    state.apply(agent -> agent.lifecycle().skipCheck().reads().timeout()));
+            if (call.status() != 200) {
+                throw new IOException(call.problem().detail());
+            }
+            List<SkipCheck.Term> terms = ClusterJson.terms(call.body());
+            state.update(agent -> agent.lifecycle().skipCheck().onTerms(token, terms));
+        } catch (IOException e) {
+            nodes.onFailure(call.node());
+            state.update(agent -> agent.lifecycle().skipCheck().onReadFailed(ErrorLog.describe(call, e)));
+        }
     }
 
     private void releaseLease(LeaseRelease.PromiseRecord promise) {
@@ -50,12 +69,12 @@ final class LeadCalls {
     private Optional<String> send(ServerUrl node, String member, Step step) {
         try {
             int status = switch (step) {
-                case Step.GiveUp up -> giveUp(node, member, up.token());
+                case Step.GiveUp up -> amend(node, member, "{\"lead\":false,\"token\":" + up.token() + "}");
                 case Step.Report report -> amend(node, member, "{\"ready\":" + report.ready() + "}");
                 default -> amend(node, member, "{\"lead\":true}");
             };
-            // 404 and 409: the incarnation has left. 422: the key has done its work, in the other form
-            if (status != 200 && status != 404 && status != 409 && status != 422) {
+            // 404 and 409: the incarnation has left
+            if (status != 200 && status != 404 && status != 409) {
                 throw new IOException("HTTP status " + status);
             }
             return Optional.empty();
@@ -70,24 +89,10 @@ final class LeadCalls {
         }
     }
 
-    /**
-     * Gives up the lead. An older node refuses the token as an unknown field, and gets the request without it. All
-     * requests about one token have the same key, so even that node applies only the first of them.
-     */
-    private int giveUp(ServerUrl node, String member, long token) throws IOException {
-        String key = keyPrefix + "-" + token;
-        int status = status(node, NodeRequest.write("POST", member, key, "{\"lead\":false,\"token\":" + token + "}"));
-        return status == 400 ? status(node, NodeRequest.write("POST", member, key, "{\"lead\":false}")) : status;
-    }
-
     private int amend(ServerUrl node, String member, String change) throws IOException {
-        return status(node, new NodeRequest("POST", member, List.of(), change));
-    }
-
-    private int status(ServerUrl node, NodeRequest request) throws IOException {
         try (HttpCall call = nodes.idempotentCall(node)) {
             call.send(
-                    request,
+                    new NodeRequest("POST", member, List.of(), change),
                     CONNECT_TIMEOUT,
                     state.apply(agent -> agent.lifecycle().leadRequests().timeout()));
             if (call.status() >= 500 || call.status() == 401 || call.status() == 403 || call.status() == 429) {

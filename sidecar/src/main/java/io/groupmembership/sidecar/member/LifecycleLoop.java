@@ -3,13 +3,11 @@ package io.groupmembership.sidecar.member;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.cluster.Closeables;
-import io.groupmembership.sidecar.cluster.GroupEventJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.cluster.OwnStateJson;
 import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
@@ -25,9 +23,6 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LEAVE_CONNECT_TIMEOUT = Duration.ofMillis(300);
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
-
-    /** A stream that is silent for this long is broken, because nodes send something at least every 15 seconds. */
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(45);
 
     private final NodeList nodes;
     private final MemberPaths paths;
@@ -135,26 +130,17 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
 
     private boolean watch(HttpCall call, LifecycleAction.Watch action) {
         WatchStage watch = action.watch();
-        String after = action.after().isPresent() ? Long.toString(action.after().getAsLong()) : null;
-        String target = action.instance()
-                .map(instance -> paths.ownState(action.incarnation(), instance))
-                .orElseGet(paths::watch);
+        String target = paths.ownState(action.incarnation(), action.instance());
         try {
-            call.send(NodeRequest.watch(target, after), CONNECT_TIMEOUT, HEAD_TIMEOUT);
+            call.send(NodeRequest.watch(target, null), CONNECT_TIMEOUT, HEAD_TIMEOUT);
             if (call.status() != 200) {
                 String reason = call.node() + ": " + call.problem().detail();
                 return state.apply(_ -> watch.onStreamEnded(call.status(), Optional.of(reason)));
             }
             call.readEvents(
-                    SILENCE_TIMEOUT,
+                    Duration.ofNanos(OwnState.SILENCE_LIMIT_NANOS),
                     () -> state.update(_ -> watch.onProgress()),
-                    (type, data) -> {
-                        if (!type.equals(OwnState.EVENT)) {
-                            return GroupEventJson.read(data, paths.memberId(), action.incarnation());
-                        }
-                        call.setReadTimeout(Duration.ofNanos(OwnState.SILENCE_LIMIT_NANOS));
-                        return GroupEvent.of(OwnStateJson.read(data, joins::onMetadata), paths.memberId());
-                    },
+                    (_, data) -> OwnStateJson.read(data, joins::onMetadata),
                     event -> state.apply(_ -> watch.onEvent(event)));
             return state.apply(_ -> watch.onStreamEnded(200, Optional.empty()));
         } catch (IOException e) {

@@ -17,9 +17,7 @@ public record MemberPaths(String namespace, String group, String memberId) {
         return view() + "?watch=true";
     }
 
-    /**
-     * The path of the member's own event stream. Older nodes ignore the parameters, and send the whole group's stream.
-     */
+    /** The path of the member's own event stream. */
     String ownState(long incarnation, UUID instance) {
         return watch() + "&memberId=" + memberId + "&incarnation=" + incarnation + "&instance=" + instance;
     }
@@ -32,6 +30,10 @@ public record MemberPaths(String namespace, String group, String memberId) {
         return view() + "/drains";
     }
 
+    String leaders() {
+        return view() + "/leaders?brief=true";
+    }
+
     String join() {
         return view() + "/members";
     }
@@ -41,7 +43,7 @@ public record MemberPaths(String namespace, String group, String memberId) {
         return view() + "/members/" + memberId + "?incarnation=" + incarnation;
     }
 
-    /** The path that releases a lease. An older node takes it for a withdrawal, which removes the member too. */
+    /** The path that releases a lease. */
     String leaseRelease(LeaseRelease.PromiseRecord promise) {
         return view() + "/members/" + memberId + "?instance=" + promise.instance() + "&fenced=" + promise.incarnation();
     }
@@ -50,10 +52,7 @@ public record MemberPaths(String namespace, String group, String memberId) {
         return view() + "/members/" + memberId + "/shards?incarnation=" + incarnation;
     }
 
-    /**
-     * Builds the request for one step of leaving. Older nodes ignore a command's result. They take a revocation for an
-     * eviction, which waits for the lease too.
-     */
+    /** Builds the request for one step of leaving. */
     NodeRequest leaveRequest(LeaveStage.Request request) {
         String member = view() + "/members/" + memberId;
         long incarnation = request.self().incarnation();

@@ -111,7 +111,7 @@ class RememberedAddressTest {
     }
 
     @Test
-    void olderNodesNeedDns() throws IOException {
+    void serversThatNameNoClusterNeedDns() throws IOException {
         cluster = "";
         join(false);
 

@@ -10,7 +10,6 @@ import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.member.AgentStateDriver;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.TestSettings;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.promise.Candidacy;
 import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import io.groupmembership.testing.MemberCase;
@@ -80,7 +79,7 @@ class ProbeApiTest {
                 state,
                 4,
                 one.is("leads"),
-                new GroupEvent.MemberEntry(one.is("drained"), one.isReady(), one.leadOrder()));
+                one.is("drained"), one.isReady(), one.leadOrder());
 
         assertThat(answer("GET /serving", state)).startsWith(one.getsTraffic() ? "HTTP/1.1 200" : "HTTP/1.1 503");
     }

@@ -2,12 +2,13 @@ package io.groupmembership.sidecar.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.WeakHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** Plays the nodes for an agent that has no membership thread. */
 public final class AgentStateDriver {
@@ -94,18 +94,27 @@ public final class AgentStateDriver {
         if (state.snapshot().incarnation() != incarnation) {
             admit(state, incarnation, view);
         }
-        view(state, view, leader.equals("a"), null);
+        view(state, view, leader.equals("a"));
     }
 
-    public static void view(LockedAgentState state, long view, boolean leads, GroupEvent.@Nullable MemberEntry own) {
-        event(
-                state,
-                new GroupEvent(true, view, leads ? "a" : "b", state.snapshot().incarnation(), null, own, false));
+    /** The member keeps its token. */
+    public static void view(LockedAgentState state, long view, boolean leads) {
+        view(state, view, leads, false, true, state.apply(agent -> agent.member().candidacy().token()));
+    }
+
+    public static void view(LockedAgentState state, long view, boolean leads, boolean drained, boolean ready, long order) {
+        long incarnation = state.snapshot().incarnation();
+        event(state, new OwnState(view, incarnation, null, leads, drained, ready, order, false, false, false, false, null, ShardList.NONE, false, false));
+    }
+
+    /** The member 17 leads a group that outlasts outages. */
+    public static void outlasting(LockedAgentState state, long view, boolean revoked) {
+        event(state, new OwnState(view, 17, null, true, false, true, 17, false, false, true, revoked, null, ShardList.NONE, false, false));
     }
 
     /** The member is drained while it leads with this token. */
     public static void drained(LockedAgentState state, long token) {
-        view(state, state.snapshot().view() + 1, true, new GroupEvent.MemberEntry(true, true, token));
+        view(state, state.snapshot().view() + 1, true, true, true, token);
     }
 
     public static void removed(LockedAgentState state) {
@@ -113,10 +122,10 @@ public final class AgentStateDriver {
     }
 
     public static void removed(LockedAgentState state, long view, String reason) {
-        event(state, new GroupEvent(false, view, null, 0, reason, null, false));
+        event(state, OwnState.absent(view, 0, reason, null));
     }
 
-    private static void event(LockedAgentState state, GroupEvent event) {
+    private static void event(LockedAgentState state, OwnState event) {
         boolean _ = state.apply(_ -> Objects.requireNonNull(WATCHES.get(state)).onEvent(event));
     }
 

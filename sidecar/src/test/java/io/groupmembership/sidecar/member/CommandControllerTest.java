@@ -14,7 +14,6 @@ import io.groupmembership.sidecar.rules.command.CommandController;
 import io.groupmembership.sidecar.rules.command.CommandRun;
 import io.groupmembership.sidecar.rules.command.PerShardController;
 import io.groupmembership.sidecar.rules.command.Signal;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.LeaveStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.output.ExitCode;
@@ -108,15 +107,15 @@ class CommandControllerTest {
 
     private Started running(String mode) {
         start(mode);
-        AgentStateDriver.view(state, 3, true, null);
+        AgentStateDriver.view(state, 3, true);
         confirm();
         list(1, new Grant(0, 40));
         return runs.getFirst();
     }
 
     private void list(long position, Grant... kept) {
-        boolean _ = state.apply(agent -> agent.shards()
-                .onList(17, new ShardList(position, 4, PerShardController.MAX_SHARDS, List.of(kept), List.of(), null)));
+        state.update(agent -> agent.shards()
+                .onList(new ShardList(position, 4, PerShardController.MAX_SHARDS, List.of(kept), List.of(), null)));
         settle();
     }
 
@@ -217,8 +216,7 @@ class CommandControllerTest {
 
     private Started runningWithLongLease(String mode) {
         Started run = running(mode);
-        AgentStateDriver.view(
-                state, 4, true, new GroupEvent.MemberEntry(false, true, 17, false, true, false, 0, false));
+        AgentStateDriver.outlasting(state, 4, false);
         AgentStateDriver.confirmed(
                 state, 17, clock.nanos() + Duration.ofSeconds(125).toNanos(), DatagramPath.UDP);
         return run;
@@ -228,7 +226,7 @@ class CommandControllerTest {
     void theLeadStaysUntilTheStopCommandHasSucceeded() {
         settings.stop = new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.of("demote"), false);
         Started run = runningWithLongLease("leader");
-        AgentStateDriver.view(state, 5, true, new GroupEvent.MemberEntry(false, true, 17, false, true, true, 0, false));
+        AgentStateDriver.outlasting(state, 5, true);
         settle();
         pass(Duration.ofSeconds(20));
         assertThat(AgentStateDriver.next(state)).isEqualTo(new Candidacy.Step.Nothing());
@@ -295,11 +293,11 @@ class CommandControllerTest {
     @ValueSource(strings = {"member", "leader", "shards"})
     void aCommandThatCannotStart(String mode) {
         start(mode);
-        AgentStateDriver.view(state, 3, true, null);
+        AgentStateDriver.view(state, 3, true);
         AgentStateDriver.confirmed(state, 17, clock.nanos() + LEASE.toNanos(), DatagramPath.UDP);
         state.update(agent -> {
             Optional<CommandController.Instruction> first = agent.commands().next();
-            boolean _ = agent.shards().onList(17, new ShardList(1, 4, 256, List.of(new Grant(0, 40)), List.of(), null));
+            agent.shards().onList(new ShardList(1, 4, 256, List.of(new Grant(0, 40)), List.of(), null));
             ((CommandController.Instruction.Start)
                             first.or(agent.commands()::next).orElseThrow())
                     .run()
@@ -362,7 +360,7 @@ class CommandControllerTest {
 
     private Optional<List<ShardFailure>> reported(@Nullable List<ShardFailure> known, Grant... kept) {
         ShardList list = new ShardList(++position, 4, PerShardController.MAX_SHARDS, List.of(kept), List.of(), known);
-        state.update(agent -> agent.shards().onList(17, list));
+        state.update(agent -> agent.shards().onList(list));
         confirm();
         return state.apply(agent -> {
             var report = agent.shards().reports().next();

@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
@@ -69,10 +70,7 @@ class LeadTest {
     }
 
     private void lead(Duration lease) {
-        node.event(
-                "snapshot",
-                3,
-                FakeNode.view(3, "a", "a", 17).replace("\"memberId\":\"x\"", '"' + PodRun.METADATA + "\":\"app=1\""));
+        node.event(OwnState.EVENT, 0, FakeNode.ownState(3, true, false, true, 17).replace("\"later\"", "\"boundToRun\":true,\"later\""));
         await().until(() -> state.apply(agent -> agent.lifecycle().isInformed()));
         confirm(lease);
     }
@@ -109,9 +107,7 @@ class LeadTest {
     }
 
     private void drained(long view, boolean drained) {
-        node.event("view", view, """
-                {"view":%d,"leader":"a","joined":[],"left":[],"amended":[{"memberId":"a","incarnation":17,"drained":%s,\
-                "ready":true,"leadOrder":17}]}""".formatted(view, drained));
+        node.state(view, true, drained, true, 17);
         await().until(() -> state.snapshot().view() == view);
     }
 
@@ -160,7 +156,6 @@ class LeadTest {
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9, FakeMonitor.key(2))));
         state.update(agent -> agent.lifecycle().requestKey());
         await().until(() -> node.watchesSeen().size() == 2);
-        assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("4");
         assertThat(amendments()).isEmpty();
 
         acknowledge(reader);
@@ -209,17 +204,14 @@ class LeadTest {
     }
 
     @Test
-    void anOldNodeGetsTheOldRequestWithTheSameKeyAndARefusalIsNotTakenForDone() {
+    void aRefusalOfAHandoverIsNotTakenForDone() {
         node.onAmend(Answer.of(403, "{}")).onAmend(Answer.of(400, "{}"));
         lead(LONG);
+
         drained(4, true);
 
         await().until(() -> amendments().size() >= 3);
-        assertThat(amendments()).startsWith(GIVE_UP, GIVE_UP, "{\"lead\":false}");
-        assertThat(node.amendments())
-                .extracting(Seen::idempotencyKey)
-                .doesNotContainNull()
-                .containsOnly(node.amendments().getFirst().idempotencyKey());
+        assertThat(amendments()).containsOnly(GIVE_UP);
     }
 
     @Test
@@ -271,17 +263,6 @@ class LeadTest {
         assertThat(goodbyes()).containsExactly("?incarnation=17");
     }
 
-    @Test
-    void aSilentStreamIsReplacedIfHeartbeatsCarryALaterView() {
-        lead(LONG);
-        node.raw(": the last sign of life\n\n");
-
-        state.update(agent -> agent.onHeartbeat(17, 4, 0, Duration.ofMillis(100).toNanos()));
-
-        await().until(() -> node.watchesSeen().size() >= 2);
-        assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("3");
-    }
-
     private void leadByOwnState() {
         node.event("member", 0, """
                 {"view":5,"incarnation":17,"leads":true,"drained":false,"ready":true,"leadOrder":17,"later":[{}],\
@@ -304,18 +285,13 @@ class LeadTest {
     }
 
     @Test
-    void shardsHaveAStreamOfTheirOwnOnlyAtAnOlderNode() {
+    void shardsNeedNoSecondStream() {
         leadByOwnState();
+
         state.update(agent -> agent.shards().poll("app", 4, -1, 0, OptionalLong.empty()));
+
         await().until(() -> !node.amendments().isEmpty());
         assertThat(node.seen("GET")).hasSize(1);
-
-        node.closeStream();
-        await().until(() -> node.watchesSeen().size() == 2);
-        assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("4");
-        node.event("view", 5, FakeNode.change(5, "a", "b", 3, "left"));
-
-        await().until(() -> node.seen("GET").getLast().path().endsWith("/shards?incarnation=17"));
     }
 
     @Test

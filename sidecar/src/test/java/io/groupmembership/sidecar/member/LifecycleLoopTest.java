@@ -137,9 +137,7 @@ class LifecycleLoopTest {
     }
 
     private void amended(long view, String leader, boolean drained, long leadOrder) {
-        node.event("view", view, """
-                {"view":%d,"leader":"%s","joined":[],"left":[],"amended":[{"memberId":"a","incarnation":17,"drained":%s,\
-                "ready":true,"leadOrder":%d}]}""".formatted(view, leader, drained, leadOrder));
+        node.state(view, leader.equals("a"), drained, true, leadOrder);
     }
 
     @Test
@@ -164,7 +162,7 @@ class LifecycleLoopTest {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
-        node.event("view", 3, FakeNode.change(3, "a", "z", 1, "left"));
+        node.state(3, true);
         await().until(() -> wouldLead());
 
         amended(4, "a", true, 17);
@@ -186,13 +184,12 @@ class LifecycleLoopTest {
     }
 
     @Test
-    void aMemberThatLearnsOfItsAdmissionLateAsksForAFullView() {
+    void aMemberThatLearnsOfItsAdmissionLateAsksForAToken() {
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9)));
         start(node.address());
         await().until(() -> node.watchesSeen().size() == 1);
-        assertThat(node.watchesSeen().getFirst().lastEventId()).isNull();
 
-        node.event("snapshot", 9, FakeNode.view(9, "b", "a", 17).replace("\"fenced\":true", "\"leadOrder\":0"));
+        node.state(9, false, false, true, 0);
 
         await().until(() -> !node.amendments().isEmpty());
         assertThat(node.amendments().getFirst().body()).isEqualTo("{\"lead\":true}");
@@ -204,9 +201,9 @@ class LifecycleLoopTest {
         start(node.address());
         awaitMember(17);
         assertThat(answeredFor).hasValue(17);
-        node.event("view", 3, FakeNode.change(3, "a", "z", 1, "left"));
+        node.state(3, true);
         await().until(() -> wouldLead());
-        node.event("view", 4, FakeNode.change(4, "b", "z", 2, "left"));
+        node.state(4, false);
         await().until(() -> state.snapshot().view() == 4);
         assertThat(wouldLead()).isFalse();
 
@@ -220,10 +217,7 @@ class LifecycleLoopTest {
                             + "\"heartbeatAddress\":\"10.0.0.1:7118\",\"instance\":\"" + instanceOf(join)
                             + "\",\"metadata\":{\"zone\":\"eu-1\"}}");
         });
-        assertThat(node.watchesSeen())
-                .extracting(Seen::lastEventId)
-                .as("from the change that brought it in")
-                .containsExactly("2");
+        assertThat(node.watchesSeen()).hasSize(1);
         assertThat(node.seen("DELETE"))
                 .extracting(Seen::path)
                 .containsExactly("/v1/namespaces/default/groups/payments/members/a?incarnation=17");
@@ -504,8 +498,8 @@ class LifecycleLoopTest {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
-        node.event("view", 3, FakeNode.change(3, "b", "z", 1, "left"));
-        node.event("view", 4, FakeNode.change(4, "b", "a", 17, "crashed"));
+        node.state(3, false);
+        node.absent(4, "crashed");
         await().until(() -> state.snapshot().state() != MemberState.MEMBER);
         await().until(() -> node.seen("POST").size() == 2);
         assertThat(answeredFor).hasValue(0);
@@ -575,7 +569,7 @@ class LifecycleLoopTest {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
-        node.event("view", 4, FakeNode.change(4, "b", "a", 17, "replaced"));
+        node.absent(4, "replaced");
 
         assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
         assertThat(ending().message()).contains("payments/a incarnation 17").contains("another instance");
@@ -590,7 +584,7 @@ class LifecycleLoopTest {
         node.onJoin(Answer.of(409, FakeNode.problem(409, "taken", "memberId", 18L)));
         start(node.address());
         awaitMember(17);
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "crashed"));
+        node.absent(3, "crashed");
 
         assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
         assertThat(node.seen("POST")).hasSize(2);
@@ -606,7 +600,7 @@ class LifecycleLoopTest {
         settings.waitsWhenReplaced = true;
         start(node.address());
         awaitMember(17);
-        node.event("view", 4, FakeNode.change(4, "b", "a", 17, "replaced"));
+        node.absent(4, "replaced");
         awaitMember(19);
 
         assertThat(node.seen("POST"))
@@ -626,7 +620,7 @@ class LifecycleLoopTest {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "left"));
+        node.absent(3, "left");
 
         assertThat(ending().exitCode()).isEqualTo(ExitCode.TAKEN_AWAY);
         assertThat(state.snapshot().state()).isEqualTo(MemberState.LEFT);
@@ -634,11 +628,11 @@ class LifecycleLoopTest {
     }
 
     @Test
-    void aFullViewWithoutTheMemberRemovesIt() {
+    void aLaterViewWithoutTheMemberRemovesIt() {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
-        node.event("reset", 9, FakeNode.view(9, "b", "b", 5));
+        node.absent(9, null);
         await().until(() -> node.seen("POST").size() == 2);
         node.onJoinAdmit(30, 10);
         awaitMember(30);
@@ -646,35 +640,21 @@ class LifecycleLoopTest {
     }
 
     @Test
-    void aBrokenStreamIsResumedWhereItBroke() {
+    void aBrokenStreamIsOpenedAgain() {
         node.onJoinAdmit(17, 3);
         start(node.address());
         awaitMember(17);
-        node.event("view", 3, FakeNode.change(3, "a", "z", 1, "left"));
-        node.event("view", 4, FakeNode.change(4, "a", "z", 2, "left"));
+        node.state(3, true);
+        node.state(4, true);
         await().until(() -> state.snapshot().view() == 4);
         node.onWatch(Answer.of(503, "{}"));
         node.closeStream();
         await().until(() -> node.watchesSeen().size() == 3);
-        node.event("view", 5, FakeNode.change(5, "a", "z", 3, "left"));
+        node.state(5, true);
         await().until(() -> state.snapshot().view() == 5);
 
-        assertThat(node.watchesSeen()).extracting(Seen::lastEventId).containsExactly("2", "4", "4");
         assertThat(node.seen("POST")).hasSize(1);
         assertThat(state.snapshot().state()).isEqualTo(MemberState.MEMBER);
-    }
-
-    @Test
-    void aMissingChangeIsMadeUpForByAFullView() {
-        node.onJoinAdmit(17, 3);
-        start(node.address());
-        awaitMember(17);
-        node.event("view", 7, FakeNode.change(7, "b", "z", 1, "left"));
-        await().until(() -> node.watchesSeen().size() == 2);
-        node.event("snapshot", 8, FakeNode.view(8, "a", "a", 17));
-        await().until(() -> state.snapshot().view() == 8);
-        assertThat(node.watchesSeen()).extracting(Seen::lastEventId).containsExactly("2", null);
-        assertThat(wouldLead()).isTrue();
     }
 
     @Test
@@ -685,11 +665,11 @@ class LifecycleLoopTest {
         for (int stream = 1; stream <= 3; stream++) {
             int streams = stream;
             await().until(() -> node.watchesSeen().size() == streams);
-            node.event("reset", 2, FakeNode.view(2, "b", "b", 1));
+            node.absent(2, null);
         }
         node.onJoin(Answer.of(200, FakeNode.joined(17, 9)));
         await().until(() -> node.watchesSeen().size() == 4);
-        node.event("view", 9, FakeNode.change(9, "a", "z", 2, "left"));
+        node.state(9, true);
         await().until(() -> wouldLead());
 
         assertThat(instanceOf(node.seen("POST").get(1)))
@@ -704,7 +684,7 @@ class LifecycleLoopTest {
         node.onJoinAdmit(2, 1);
         start(node.address());
         awaitMember(17);
-        node.event("view", 3, FakeNode.change(3, "b", "a", 17, "evicted"));
+        node.absent(3, "evicted");
 
         assertThat(ending().exitCode()).isEqualTo(ExitCode.REFUSED);
         assertThat(ending().message()).contains("another cluster");
@@ -762,7 +742,7 @@ class LifecycleLoopTest {
         start(node.address());
         awaitMember(17);
 
-        node.event("view", 3, FakeNode.change(3, "a", "a", 17, "crashed"));
+        node.absent(3, "crashed");
 
         await().until(() -> err.toString(StandardCharsets.UTF_8).contains("until the application answers"));
         assertThat(node.seen("POST")).hasSize(1);
@@ -771,10 +751,9 @@ class LifecycleLoopTest {
     }
 
     @Test
-    void aJoinWaitsForNodesThatAreTooOldAndSaysSo() {
-        node.onJoin(Answer.of(400, FakeNode.problem(400, "unknown field", "standby", null)))
-                .onJoin(Answer.of(
-                        409, FakeNode.problem(409, "level 5", null, null).replace(":x", ":older-node")))
+    void aJoinWaitsWhileTheLevelIsHeldAndSaysSo() {
+        node.onJoin(Answer.of(
+                        409, FakeNode.problem(409, "level 9", null, null).replace(":x", ":older-node")))
                 .onJoinAdmit(17, 3);
 
         start(node.address());

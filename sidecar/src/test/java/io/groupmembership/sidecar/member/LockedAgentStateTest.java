@@ -8,7 +8,6 @@ import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.lease.LocalMember;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -50,7 +49,7 @@ class LockedAgentStateTest {
     @Test
     void beliefBeginsWithTheFirstConfirmation() {
         AgentStateDriver.admit(state, 17, 3);
-        AgentStateDriver.view(state, 3, true, null);
+        AgentStateDriver.view(state, 3, true);
         assertThat(state()).isEqualTo(MemberState.JOINING);
         assertThat(state.snapshot().leads()).isFalse();
         assertThat(state.snapshot().leaseRemainingMillis()).isNull();
@@ -74,12 +73,12 @@ class LockedAgentStateTest {
     @Test
     void aDrainedLeaderWaitsUntilWhatItToldItsApplicationHasExpired() {
         AgentStateDriver.admit(state, 17, 3);
-        AgentStateDriver.view(state, 3, true, null);
+        AgentStateDriver.view(state, 3, true);
         confirm(17);
         AgentStateDriver.drained(state, 17);
         assertThat(AgentStateDriver.next(state)).as("nobody has asked").isEqualTo(new Step.GiveUp(17));
 
-        AgentStateDriver.view(state, 5, true, new GroupEvent.MemberEntry(false, true, 20));
+        AgentStateDriver.view(state, 5, true, false, true, 20);
         MemberSnapshot answer = AgentStateDriver.answerTo(state, OptionalLong.empty());
         assertThat(answer)
                 .matches(MemberSnapshot::leads)
@@ -95,7 +94,7 @@ class LockedAgentStateTest {
         clock.advance(LEASE.plusMillis(10));
         assertThat(AgentStateDriver.next(state)).isEqualTo(new Step.GiveUp(20));
 
-        AgentStateDriver.view(state, 6, false, new GroupEvent.MemberEntry(true, true, 0));
+        AgentStateDriver.view(state, 6, false, true, true, 0);
         assertThat(state.snapshot().token()).as("a token never becomes smaller").isEqualTo(20);
         assertThat(state.snapshot().incarnation()).isEqualTo(17);
         assertThat(lines())
@@ -110,7 +109,7 @@ class LockedAgentStateTest {
     @Test
     void aHeartbeatOfALaterEpochDoesNotReviveTheLead() {
         AgentStateDriver.admit(state, 17, 3);
-        AgentStateDriver.view(state, 3, true, null);
+        AgentStateDriver.view(state, 3, true);
         confirm(17);
         clock.advance(LEASE);
 
@@ -125,7 +124,7 @@ class LockedAgentStateTest {
     void aMemberWithoutALeaseNeverSaysThatItLeads() {
         LockedAgentState without = TestSettings.withoutLease().state(BootClock.system());
         AgentStateDriver.admit(without, 17, 3);
-        AgentStateDriver.view(without, 3, true, null);
+        AgentStateDriver.view(without, 3, true);
 
         assertThat(without.snapshot().leads()).isFalse();
     }
@@ -133,7 +132,7 @@ class LockedAgentStateTest {
     @Test
     void aReaderSeesTheFenceBeforeTheTimerHasNoticedIt() {
         AgentStateDriver.admit(state, 17, 3);
-        AgentStateDriver.view(state, 3, true, null);
+        AgentStateDriver.view(state, 3, true);
         confirm(17);
         clock.advance(LEASE.minusNanos(1));
         assertThat(state()).isEqualTo(MemberState.MEMBER);

@@ -67,7 +67,7 @@ class PodProbesTest {
     }
 
     private void leads(long view, boolean leads) {
-        AgentStateDriver.view(state, view, leads, null);
+        AgentStateDriver.view(state, view, leads);
         Optional<Kind> _ = due();
     }
 

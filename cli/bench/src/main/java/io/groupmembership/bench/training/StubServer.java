@@ -1,5 +1,6 @@
 package io.groupmembership.bench.training;
 
+import io.groupmembership.protocol.Release;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.cli.show.Json;
@@ -104,9 +105,7 @@ final class StubServer implements AutoCloseable {
                             "leader",
                             true,
                             1,
-                            null,
-                            null)),
-                    null);
+                            9, null, Release.VERSION)), 9);
         }
         if (path.startsWith("/v1/nodes/")) {
             return new MonitoredMembers(

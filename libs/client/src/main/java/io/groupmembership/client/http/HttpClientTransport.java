@@ -19,9 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +65,7 @@ public final class HttpClientTransport implements Transport {
     public Answer send(URI server, Request request, Duration timeout) throws IOException, InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         TimeoutBodyStream timed = new TimeoutBodyStream(() -> endNanos - System.nanoTime());
-        Opened opened = exchange(server, request, timeout, timed, new CompletableFuture<>());
+        Opened opened = exchange(server, request, timeout, timed);
         try (InputStream body = opened.body()) {
             byte[] bytes = body.readNBytes(maxBytes);
             if (body.read() >= 0) {
@@ -84,38 +82,26 @@ public final class HttpClientTransport implements Transport {
 
     @Override
     public Opened open(URI server, Request request, Duration silenceTimeout) throws IOException, InterruptedException {
-        return open(server, request, silenceTimeout, new CompletableFuture<>());
-    }
-
-    /** @param abandoned ends the connection when it completes, whether or not the headers have arrived */
-    public Opened open(URI server, Request request, Duration silenceTimeout, CompletionStage<?> abandoned)
-            throws IOException, InterruptedException {
-        return openStream(silenceTimeout, server, request, silenceTimeout, abandoned);
+        return openWithin(silenceTimeout, server, request, silenceTimeout);
     }
 
     /** Like {@link #open(URI, Request, Duration)}, with a separate timeout for the headers. */
     public Opened openWithin(Duration headerTimeout, URI server, Request request, Duration silenceTimeout)
             throws IOException, InterruptedException {
-        return openStream(headerTimeout, server, request, silenceTimeout, new CompletableFuture<>());
-    }
-
-    private Opened openStream(
-            Duration headerTimeout, URI server, Request request, Duration silenceTimeout, CompletionStage<?> abandoned)
-            throws IOException, InterruptedException {
         AtomicLong idleNanos = new AtomicLong();
-        Opened opened = exchange(server, request, headerTimeout, new TimeoutBodyStream(idleNanos::get), abandoned);
+        Opened opened = exchange(server, request, headerTimeout, new TimeoutBodyStream(idleNanos::get));
         idleNanos.set(opened.idleTimeout(silenceTimeout).toNanos());
         return opened;
     }
 
     private Opened exchange(
-            URI server, Request request, Duration timeout, TimeoutBodyStream body, CompletionStage<?> abandoned)
+            URI server, Request request, Duration timeout, TimeoutBodyStream body)
             throws IOException, InterruptedException {
         if (server.getHost() == null) {
             throw new NotSentException(new IOException("Java's client needs a host name without underscores"));
         }
         if (server.getFragment() == null) {
-            return awaitHeaders(http, buildRequest(server.toString(), request), timeout, body, abandoned);
+            return awaitHeaders(http, buildRequest(server.toString(), request), timeout, body);
         }
         long endNanos = System.nanoTime() + timeout.toNanos();
         if (routes.size() > MAX_ROUTES) {
@@ -123,21 +109,21 @@ public final class HttpClientTransport implements Transport {
         }
         AddressRoute route = routes.computeIfAbsent(server, url -> AddressRoute.of(url, http));
         if (route.needsCheck().get()) {
-            checkIsNode(route, timeout, abandoned);
+            checkIsNode(route, timeout);
             route.needsCheck().set(false);
         }
         Duration left = Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
-        return awaitHeaders(route.client(), buildRequest(route.baseUrl(), request), left, body, abandoned);
+        return awaitHeaders(route.client(), buildRequest(route.baseUrl(), request), left, body);
     }
 
     /** Asks for a path that does not exist, without the token. Only a node refuses that with a problem of this API. */
-    private static void checkIsNode(AddressRoute route, Duration timeout, CompletionStage<?> abandoned)
+    private static void checkIsNode(AddressRoute route, Duration timeout)
             throws NotSentException, InterruptedException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         try (TimeoutBodyStream body = new TimeoutBodyStream(() -> endNanos - System.nanoTime())) {
             HttpRequest request =
                     newRequest(route.baseUrl(), "/v1/address-check").build();
-            int status = awaitHeaders(route.client(), request, timeout, body, abandoned)
+            int status = awaitHeaders(route.client(), request, timeout, body)
                     .status();
             if (!new String(body.readNBytes(MAX_CHECK_BYTES), StandardCharsets.UTF_8)
                     .contains("urn:groupmembership:problem:")) {
@@ -154,15 +140,13 @@ public final class HttpClientTransport implements Transport {
             HttpClient client,
             HttpRequest request,
             Duration timeout,
-            TimeoutBodyStream body,
-            CompletionStage<?> abandoned)
+            TimeoutBodyStream body)
             throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<InputStream>> asked = client.sendAsync(request, head -> body);
         Runnable abandon = () -> {
             asked.cancel(true);
             body.close();
         };
-        var unused = abandoned.thenRun(abandon);
         try {
             HttpResponse<InputStream> response = asked.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return new Opened(response.statusCode(), response.headers().map(), body);
@@ -171,8 +155,6 @@ public final class HttpClientTransport implements Transport {
         } catch (TimeoutException e) {
             abandon.run();
             throw new HttpTimeoutException("no answer within " + timeout.toMillis() + " ms");
-        } catch (CancellationException e) {
-            throw new IOException("abandoned before it answered", e);
         } catch (InterruptedException e) {
             abandon.run();
             throw e;

@@ -19,7 +19,7 @@ public record Changes(String now, List<Change> changes) {
      * @param joined the number of members that joined
      * @param left how many left, by reason: left, crashed, evicted, replaced
      * @param members up to three memberIds: of members that left, else of those that joined, else of those that changed
-     * @param summary what happened, for people. The wording may change; null from older nodes
+     * @param summary what happened, for people. The wording may change
      */
     public record Change(
             String namespace,

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who has led a group. Times are by the clock of the node that led then (RFC 3339, UTC).
  *
- * @param recorded false below format level 8, at which the record begins
+ * @param recorded false only from a node of 0.6.0 below format level 8, at which the record begins
  * @param terms the newest first. Between two terms, there may be a time without a leader
  */
 public record Leaders(boolean recorded, List<Term> terms) {

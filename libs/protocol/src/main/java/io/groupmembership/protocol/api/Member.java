@@ -33,7 +33,7 @@ public record Member(
         @Nullable Boolean fit,
         Map<String, String> metadata) {
     public Member {
-        // older nodes send only the old name
+        // one value has two names
         hasAgent = fenced;
     }
 

@@ -37,7 +37,7 @@ public enum MemberState {
     }
 
     /**
-     * Whether a member's command runs only while it leads. Older nodes mark no standbys, but only a standby stays in
+     * Whether a member's command runs only while it leads. A standby that joined below format level 8 is not marked, but only a standby stays in
      * line for the lead while it is not ready.
      */
     public static boolean isStandby(boolean marked, boolean ready, long leadOrder) {

@@ -6,14 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes of the cluster, and which of them leads.
  *
- * @param formatLevel the level of the formats in the cluster's log, which every node must know. It never falls; null
- *     from an older node
+ * @param formatLevel the level of the formats in the cluster's log, which every node must know. It never falls
  */
 public record Nodes(
         @Nullable String leader,
         long term,
         List<Node> nodes,
-        @Nullable Integer formatLevel) {
+        int formatLevel) {
 
     /**
      * @param address the base URL of the HTTP API
@@ -24,6 +23,7 @@ public record Nodes(
      * @param members how many members it monitors
      * @param knownFormatLevel the highest format level that its release knows; null if it did not answer
      * @param maxFormatLevel the format level at which it holds the cluster; null if it holds none, or did not answer
+     * @param release its version, such as 0.7.0; null if it did not answer, or runs 0.5.0 or earlier
      */
     public record Node(
             String nodeId,
@@ -34,5 +34,6 @@ public record Nodes(
             boolean live,
             int members,
             @Nullable Integer knownFormatLevel,
-            @Nullable Integer maxFormatLevel) {}
+            @Nullable Integer maxFormatLevel,
+            @Nullable String release) {}
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param detail what was wrong this time, and what to do
  * @param field the invalid field, header or parameter, as in {@code members[3].address}; null if there is none
  * @param incarnation the current incarnation, if a join or leave conflicts with it
- * @param requestId identifies the request in the node's log, as in the header X-Request-Id; null from an older node
+ * @param requestId identifies the request in the node's log, as in the header X-Request-Id
  */
 public record Problem(
         String type,

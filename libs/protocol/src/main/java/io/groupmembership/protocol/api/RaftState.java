@@ -14,15 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param silentPeers from the leader: the peerIds that it has not heard from for a second or more, or all of them if it
  *     has led for less than two; from a node that knows no leader: those that did not answer its request for votes
  * @param clusterName null if the volume does not belong to a cluster yet
- * @param self the node as a peer, with the addresses that it gives to others; null from a node of an older version
- * @param contents null from a node of an older version, while the node has no Raft server, and while its state changes
- * @param stall null if the node makes progress or is idle, and from a node of an older version
+ * @param self the node as a peer, with the addresses that it gives to others; null only from a node of 0.1.0
+ * @param contents null while the node has no Raft server, and while its state changes
+ * @param stall null if the node makes progress or is idle
  * @param settlingNodes the nodeIds of nodes whose seats are about to move, or have just moved; null if there are none, or
  *     if no member has three seats
- * @param limits how full the cluster is, measured every two seconds; null from a node of an older version, and while
- *     the node has no Raft server
+ * @param limits how full the cluster is, measured every two seconds; null while the node has no Raft server
  * @param awaitedPeers how many peers the cluster must have before this node serves clients; null once it has had them
- * @param warnings names that DNS does not resolve, a blocked log, a token that Kubernetes refuses, settings that have no effect or do harm, files that can't be reloaded or have mistakes, and files that others can read; null if there are none
+ * @param warnings nodes of an old release, names that DNS does not resolve, a blocked log, a token that Kubernetes refuses, settings that have no effect or do harm, files that can't be reloaded or have mistakes, and files that others can read; null if there are none
  * @param recoveryEpoch the number of forced recoveries of the cluster, according to the node's volume; an
  *     unformed node reports that of the cluster that it would found from a backup, or 0
  */
@@ -51,7 +50,7 @@ public record RaftState(
         @Nullable Integer awaitedPeers,
         @Nullable List<String> warnings) {
     public RaftState {
-        // a node of an older version does not send it
+        // the operator must still be able to report a node of 0.1.0, which does not send it
         silentPeers = silentPeers == null ? List.of() : silentPeers;
     }
 
@@ -98,7 +97,7 @@ public record RaftState(
     /**
      * Why a node that has work makes no progress.
      *
-     * @param part volume, disk, state-machine, leader-loop, monitor or majority
+     * @param part volume, disk, state-machine, leader-loop, monitor or majority; or upgrade, if nodes of an old release keep it from serving
      * @param millis how long the stall has lasted
      * @param reason an explanation for people
      */

@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What an agent tells the nodes about its member's shards.
  *
  * @param capacity how many shards the member takes at most
- * @param failures all of the member's failing shards, which replace the earlier ones; null to leave those as they are.
- *     Ignored below format level 8
+ * @param failures all of the member's failing shards, which replace the earlier ones; null to leave those as they are
  */
 public record ShardReport(
         @Nullable Integer capacity,

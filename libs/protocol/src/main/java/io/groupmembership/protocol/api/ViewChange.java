@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leader absent if nobody leads
  * @param amended members that were changed, as they are now; absent if there are none
- * @param summary what happened, for people, as in "b crashed; c leads". The wording may change; null from older nodes
+ * @param summary what happened, for people, as in "b crashed; c leads". The wording may change
  */
 public record ViewChange(
         String namespace,

@@ -46,7 +46,6 @@ final class HttpAgentReader implements AgentReader {
         this.shortTimeoutMillis = shortTimeoutMillis;
     }
 
-    /** An older agent ignores the parameters that it does not know, and answers once. */
     @Override
     public void follow(Optional<String> job, boolean wantsGrace, Predicate<State> answers) throws IOException {
         String query = reader + started + "&grace=" + wantsGrace
@@ -136,7 +135,7 @@ final class HttpAgentReader implements AgentReader {
         try {
             send("POST", SELF + "failed=" + token, shortTimeoutMillis);
         } catch (IOException e) {
-            // older agents and nodes refuse the report, and the failure is in the log anyway
+            // the failure is in the log anyway
         }
     }
 
@@ -180,7 +179,7 @@ final class HttpAgentReader implements AgentReader {
         try {
             send(method, target, shortTimeoutMillis);
         } catch (IOException e) {
-            // the agent is gone or too old, so the promise runs out
+            // the agent is gone, so the promise runs out
         }
     }
 

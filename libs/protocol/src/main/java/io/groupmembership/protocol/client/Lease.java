@@ -41,7 +41,7 @@ import java.util.Optional;
 public final class Lease implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Lease.class.getName());
 
-    /** The interval between requests to an agent that is older, or has ended its stream. */
+    /** The interval between requests to an agent that has ended its stream. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);

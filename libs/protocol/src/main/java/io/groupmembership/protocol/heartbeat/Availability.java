@@ -6,7 +6,7 @@ import java.util.List;
  * Whether a member can take the lead or a shard. Its agent says so in each answer, so the order is part of the format.
  */
 public enum Availability {
-    /** Agents of 0.3.0 and earlier always say this. */
+    /** An agent that does not track its availability always says this. */
     AVAILABLE,
     /** The agent is about to leave. */
     STOPPING,

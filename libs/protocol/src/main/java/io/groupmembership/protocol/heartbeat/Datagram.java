@@ -12,21 +12,21 @@ import java.nio.ByteBuffer;
  *   2     1   version, 2
  *   3     1   type: 1 ping, 2 ack, 3 confirmation, 4 probe, 5 answer to a probe
  *   4     2   key id, unsigned
- *   6     1   seat: 0, or 1 to 3 for a member with three monitors. Older agents drop those
+ *   6     1   seat: 0, or 1 to 3 for a member with three monitors
  *   7     1   zero
  *   8     8   member hash: see {@link MemberHash}
  *  16     8   incarnation
  *  24     4   assignment epoch
  *  28     4   milliseconds. Confirmation: the lease granted; ping: the time after which an unconfirmed ack is repeated,
- *             0 for never. Ack, answer to a probe: the {@link Availability}, which older nodes ignore. Probe: 0
+ *             0 for never. Ack, answer to a probe: the {@link Availability}. Probe: 0
  *  32     8   sequence. Ping, confirmation: one counter for both, kept by the monitor for each watch. Probe: chosen by
  *             the node that probes. Ack, answer to a probe: one counter for the member's whole process
  *  40     8   ack, answer to a probe: when the member sent it, in nanoseconds of its CLOCK_BOOTTIME; confirmation: what
  *             the ack said; ping: the fingerprint of an idle member's state, or 0; probe: 1 if work may follow, or 0
  *  48     8   ping, confirmation: the number of the group's view as the monitor knows it. Ack, answer to a probe: the
- *             {@link RunningWork} of a disconnected member, which older nodes ignore. Else 0
+ *             {@link RunningWork} of a disconnected member. Else 0
  *  56     8   ack, answer to a probe: the sequence of the ping or probe. Ping, confirmation: the position of the last
- *             change of the member's own state, 1 if the monitor knows of none, 0 from older nodes. Probe: 0
+ *             change of the member's own state, 1 if the monitor knows of none. Probe: 0
  *  64    16   HMAC-SHA256 over bytes 0 to 63, its first 16 bytes: see {@link DatagramSeal}
  * </pre>
  *

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param seal in hexadecimal
  */
 public record RequestProof(String memberId, long incarnation, int keyId, String bodyHash, String seal) {
-    /** A header of its own, because older nodes ignore it. */
+    /** The header that carries the proof. */
     public static final String HEADER = "Gm-Member-Proof";
 
     private static final String PURPOSE = "groupmembership request 1\n";

@@ -6,7 +6,7 @@ package io.groupmembership.protocol.heartbeat;
  * @param shards how many shards it runs, or is still stopping
  */
 public record RunningWork(Lead lead, int shards) {
-    /** Agents of 0.4.0 and earlier don't say what they run. They count as running all that they hold. */
+    /** An agent need not say what it runs. It then counts as running all that it holds. */
     public static final RunningWork UNKNOWN = new RunningWork(Lead.UNUSED, Integer.MAX_VALUE);
 
     /** What the application does with the lead. The order is part of the format. */

@@ -44,7 +44,7 @@ public record OwnState(
     /** After this silence, an agent moves to another node. */
     public static final long SILENCE_LIMIT_NANOS = 12_000_000_000L;
 
-    /** The {@link #fingerprint} of a member whose agent must keep its stream. Older nodes send this to all members. */
+    /** The {@link #fingerprint} of a member whose agent must keep its stream. */
     public static final long NEEDS_STREAM = 0;
 
     /** The {@link #fingerprint} of an idle member after its removal. It is even, so it matches no state. */

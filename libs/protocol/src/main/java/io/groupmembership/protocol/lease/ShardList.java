@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param count how many shards the group has
  * @param capacity how many shards the member takes at most
  * @param recalled the shards that it still owns, but should release
- * @param failures the failures that the member has reported; null if the cluster's format level is too low for that
+ * @param failures the failures that the member has reported; null from a node of 0.6.0 below format level 8
  */
 public record ShardList(
         long position,

@@ -2,7 +2,6 @@ package io.groupmembership.membership.availability;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Disconnection;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberChangeType;
@@ -86,7 +85,6 @@ public class FailoverCoordinator {
         return state.leader(group)
                         .filter(leader -> leader.incarnation() == incarnation && leader.hasLease())
                         .isPresent()
-                && state.level().includes(FormatLevel.LEVEL_8)
                 && state.standbys(group, 2).size() >= (state.policy(group).outlasts() ? 1 : 2);
     }
 
@@ -167,7 +165,7 @@ public class FailoverCoordinator {
     }
 
     private static Optional<Command> passOver(MembershipState state, GroupKey group, long token, Member transferee) {
-        // the oldest agents never ask for a new token, so they would not lead again
+        // an agent without seats may never ask for a new token, and would then not lead again
         if (state.standbys(group, Command.MoveLead.MAX_PASSED).stream()
                 .anyMatch(one -> one.leadOrder() < transferee.leadOrder()
                         && one.hasLease()
@@ -176,7 +174,7 @@ public class FailoverCoordinator {
         }
         // while the leader yields, only another request to yield changes the line
         return state.leader(group)
-                .filter(leader -> leader.leadOrder() == token && state.level().includes(FormatLevel.LEVEL_8))
+                .filter(leader -> leader.leadOrder() == token)
                 .map(leader -> new Command.MoveLead(
                         group,
                         token,
@@ -365,8 +363,8 @@ public class FailoverCoordinator {
 
     /**
      * Returns the commands that put the members which this change has passed over at the end of the line. Their agents
-     * ask for that too, but may not while Kubernetes' API server is down. Agents before 0.2.0 can't take a token that
-     * they have not asked for.
+     * ask for that too, but may not while Kubernetes' API server is down. An agent without seats may not expect a token
+     * that it has not asked for.
      */
     public static List<Command> newTokenCommands(ViewChange change) {
         return change.amended().stream()

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
  * agent that has missed an earlier one notices that its stream is silent. Not thread-safe.
  */
 public final class LastChangeIndex {
-    /** The position if no change is recorded. No state of a member is older than this. Older nodes send 0. */
+    /** The position if no change is recorded. No state of a member is older than this. */
     public static final long NONE = 1;
 
     static final int MAX_MEMBERS = 16_384;

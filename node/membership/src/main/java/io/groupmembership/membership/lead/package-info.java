@@ -1,4 +1,4 @@
-/** Decides which member should lead next, and when an older agent may give up the lead. */
+/** Decides which member should lead next. */
 @NullMarked
 package io.groupmembership.membership.lead;
 

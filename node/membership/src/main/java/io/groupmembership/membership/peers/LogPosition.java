@@ -18,16 +18,16 @@ import java.util.OptionalInt;
  * @param commitIndex the commit index, if the node leads in this term and has committed an entry of it; otherwise
  *     {@link #NOT_LEADING}
  * @param formats the format levels that the node accepts
- * @param capacity the largest state that the node can hold; empty from nodes of 0.2.0 and older
- * @param isElecting whether the node knows no leader; false from nodes of 0.3.0 and older
- * @param condition what keeps the node from working with its leader; always busy from nodes of 0.4.0 and older
+ * @param capacity the largest state that the node can hold
+ * @param isElecting whether the node knows no leader
+ * @param condition what keeps the node from working with its leader
  */
 public record LogPosition(
         List<String> voters,
         long term,
         long commitIndex,
         FormatSupport formats,
-        Optional<StateSize> capacity,
+        StateSize capacity,
         boolean isElecting,
         Condition condition) {
     /** Tells a leader whether a follower is the reason for a lack of progress. The order is part of the format. */
@@ -48,6 +48,9 @@ public record LogPosition(
     private static final int TEXT_BYTES = 4_096;
     private static final int NOT_HELD = 0;
 
+    /** The only release whose position counts, and does not name it. */
+    private static final String UNREPORTED_RELEASE = "0.6.0";
+
     /** Creates the position of a node of this release that does not hold the format level. */
     public LogPosition(List<String> voters, long term, long commitIndex) {
         this(
@@ -55,7 +58,7 @@ public record LogPosition(
                 term,
                 commitIndex,
                 FormatSupport.ofThisRelease(OptionalInt.empty()),
-                Optional.empty(),
+                new StateSize(Long.MAX_VALUE, Long.MAX_VALUE),
                 false,
                 Condition.BUSY);
     }
@@ -64,13 +67,12 @@ public record LogPosition(
         WireWriter out = new WireWriter(256);
         out.putByte(VERSION).putLong(term).putLong(commitIndex).putSize(voters.size(), MAX_VOTERS);
         voters.forEach(voter -> out.putString(voter, TEXT_BYTES));
-        // nodes that know only level 2 read this, and nothing after it
-        out.putBoolean(formats.allows(FormatLevel.LEVEL_2));
+        // this flag once said that the node allows level 2
+        out.putBoolean(true);
         out.putSize(formats.known()).putSize(formats.heldAt().orElse(NOT_HELD)).putBoolean(formats.addsPeer());
-        capacity.ifPresent(room -> out.putLong(room.memoryBytes())
-                .putLong(room.diskBytes())
-                .putBoolean(isElecting)
-                .putByte(condition.ordinal()));
+        out.putLong(capacity.memoryBytes()).putLong(capacity.diskBytes());
+        out.putBoolean(isElecting).putByte(condition.ordinal());
+        formats.release().ifPresent(release -> out.putString(release, TEXT_BYTES));
         return out.toByteArray();
     }
 
@@ -81,31 +83,39 @@ public record LogPosition(
      */
     public static LogPosition decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptDataException("a position of version " + version + ", but this node reads " + VERSION);
-        }
-        long term = in.getLong();
-        long commitIndex = in.getLong();
-        List<String> voters = in.getList(MAX_VOTERS, () -> in.getString(TEXT_BYTES));
-        FormatSupport formats = readFormats(in);
-        Optional<StateSize> capacity =
-                in.atEnd() ? Optional.empty() : Optional.of(new StateSize(in.getLong(), in.getLong()));
-        boolean isElecting = !in.atEnd() && in.getBoolean();
-        int ordinal = in.atEnd() ? 0 : in.getByte();
+        Head head = Head.read(in);
+        int known = in.getSize(Integer.MAX_VALUE);
+        int hold = in.getSize(Integer.MAX_VALUE);
+        boolean addsPeer = in.getBoolean();
+        StateSize capacity = new StateSize(in.getLong(), in.getLong());
+        boolean isElecting = in.getBoolean();
+        int ordinal = in.getByte();
         // a later version may know more conditions
         Condition condition = ordinal < Condition.values().length ? Condition.values()[ordinal] : Condition.BUSY;
-        return new LogPosition(List.copyOf(voters), term, commitIndex, formats, capacity, isElecting, condition);
+        String release = in.atEnd() ? UNREPORTED_RELEASE : in.getString(TEXT_BYTES);
+        OptionalInt heldAt = hold == NOT_HELD ? OptionalInt.empty() : OptionalInt.of(hold);
+        FormatSupport formats = new FormatSupport(known, heldAt, addsPeer, Optional.of(release));
+        return new LogPosition(head.voters, head.term, head.commitIndex, formats, capacity, isElecting, condition);
     }
 
-    private static FormatSupport readFormats(WireReader in) {
-        boolean allowsAmendments = !in.atEnd() && in.getBoolean();
-        if (in.atEnd()) {
-            return FormatSupport.upTo(allowsAmendments ? FormatLevel.LEVEL_2 : FormatLevel.LEVEL_1);
+    /** Reads the highest format level that a node of 0.5.0 or earlier knows. The rest of its position never counts. */
+    public static int levelOfOldNode(byte[] bytes) {
+        WireReader in = new WireReader(bytes);
+        var _ = Head.read(in);
+        return in.atEnd() ? FormatLevel.LEVEL_2.number() : Math.min(in.getSize(Integer.MAX_VALUE), FormatLevel.LEVEL_8.number());
+    }
+
+    /** The fields that every release sends. */
+    private record Head(long term, long commitIndex, List<String> voters) {
+        static Head read(WireReader in) {
+            int version = in.getByte();
+            if (version != VERSION) {
+                throw new CorruptDataException("a position of version " + version + ", but this node reads " + VERSION);
+            }
+            Head head = new Head(
+                    in.getLong(), in.getLong(), List.copyOf(in.getList(MAX_VOTERS, () -> in.getString(TEXT_BYTES))));
+            boolean _ = in.getBoolean();
+            return head;
         }
-        int known = in.getSize(Integer.MAX_VALUE);
-        int heldAt = in.getSize(Integer.MAX_VALUE);
-        boolean addsPeer = !in.atEnd() && in.getBoolean();
-        return new FormatSupport(known, heldAt == NOT_HELD ? OptionalInt.empty() : OptionalInt.of(heldAt), addsPeer);
     }
 }

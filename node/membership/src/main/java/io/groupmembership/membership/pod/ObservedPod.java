@@ -9,7 +9,6 @@ import java.util.OptionalLong;
  *
  * @param group the group in its label; empty without the label
  * @param injected whether it has a sidecar that the webhook put into it
- * @param startsAsMember whether its containers start only once the sidecar is a member, as with older webhooks
  * @param graceLeftSeconds if it is being deleted: the rest of its grace period by the clock of the API server, which
  *     is negative once it is over
  * @param restart the policy of the member's containers; if they differ, the one that restarts most
@@ -23,7 +22,6 @@ public record ObservedPod(
         String uid,
         Optional<String> group,
         boolean injected,
-        boolean startsAsMember,
         OptionalLong graceLeftSeconds,
         RestartPolicy restart,
         List<Container> containers,

@@ -16,8 +16,6 @@ import java.util.Optional;
  *   <li>A pod may join while all containers that make up the member are running. They need not be ready. A pod that is
  *       being deleted does not join, because it could gain the lead.
  *   <li>A copy of a pod without the label does not join, although it has the sidecar.
- *   <li>A pod whose containers wait for the membership may join before they run, because otherwise both would wait
- *       forever.
  *   <li>A run has ended when one of its containers has. If no container runs, nobody can believe in the membership, and
  *       it ends at once. If one runs, the membership ends when its lease expires, because the next run may know the
  *       incarnation.
@@ -51,10 +49,7 @@ public final class PodRunRules {
          */
         record Runs(String run) implements Admission {}
 
-        /**
-         * It joins like any other process: the webhook has not given it a sidecar, or its application waits for the
-         * membership.
-         */
+        /** It joins like any other process, because the webhook has not given it a sidecar. */
         record Unbound() implements Admission {}
 
         /**
@@ -96,9 +91,6 @@ public final class PodRunRules {
         Optional<String> run = currentRun(pod);
         if (run.isPresent()) {
             return new Admission.Runs(run.get());
-        }
-        if (pod.startsAsMember()) {
-            return new Admission.Unbound();
         }
         String reason = pod.containers().stream()
                 .filter(container -> container.runningId().isEmpty())

@@ -2,7 +2,6 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
@@ -12,17 +11,13 @@ import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.state.MembershipState.Tables;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Queries and commands for <em>kept members</em>: members without an agent that the nodes rejoin when they answer
  * again, because nobody else would notice their removal. {@link KeptMemberTable} stores them. This class tells who is
- * waited for, and has the commands of the levels below {@link FormatLevel#LEVEL_4}.
+ * waited for.
  */
 public final class KeptMembers {
-    /** No member has this incarnation, so a joiner that names it replaces nobody. */
-    private static final OptionalLong NOBODY = OptionalLong.of(Long.MAX_VALUE);
-
     /**
      * The stored record of a kept member.
      *
@@ -44,33 +39,18 @@ public final class KeptMembers {
 
     private KeptMembers() {}
 
-    /** Returns the command that keeps a member that has joined, at any format level. */
-    public static Command keep(GroupKey group, MemberSpec spec) {
-        return new Command.KvPut(KeptMemberTable.key(group, spec.memberId()), spec.packed(), new KvCondition.Always());
-    }
-
-    public static Command forget(GroupKey group, String memberId) {
-        return new Command.KvDelete(KeptMemberTable.key(group, memberId), new KvCondition.Always());
-    }
-
     /** Returns the command that deletes this entry, but not that of a later join. */
     public static Command forget(KeptMember kept) {
         return new Command.KvDelete(kept.key(), new KvCondition.VersionIs(kept.version()));
     }
 
-    /**
-     * Returns the command that lets a member rejoin; empty if it is no longer waited for. It never raises the format
-     * level, because no caller has asked for it. The older form too needs a free name, but can't check that the member
-     * is still kept.
-     */
+    /** Returns the command that lets a member rejoin; empty if it is no longer waited for. */
     public static Optional<Command> rejoin(MembershipState state, KeptMember probed) {
         return state.tables()
                 .kept()
                 .find(probed.group(), probed.spec())
                 .filter(kept -> status(state, kept) == Status.AWAITED)
-                .map(kept -> state.level().includes(FormatLevel.LEVEL_4)
-                        ? new Command.Rejoin(kept.group(), kept.spec())
-                        : new Command.Join(kept.group(), List.of(new Command.Joiner(kept.spec(), NOBODY))));
+                .map(kept -> new Command.Rejoin(kept.group(), kept.spec()));
     }
 
     public static boolean isKept(MembershipState state, GroupKey group, String memberId) {

@@ -331,7 +331,7 @@ public final class MembershipState {
                 .filter(member -> member.incarnation() == incarnation)
                 .flatMap(_ -> tables.groups().find(key))
                 .map(group -> Objects.requireNonNullElseGet(group.shards(), ShardState::new)
-                        .listOf(incarnation, position(), level().includes(FormatLevel.LEVEL_8)));
+                        .listOf(incarnation, position()));
     }
 
     /** Returns what the agent with this instance needs to know about its member. */

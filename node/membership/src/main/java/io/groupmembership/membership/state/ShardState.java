@@ -204,7 +204,7 @@ final class ShardState {
 
     // ---- reading
 
-    ShardList listOf(long incarnation, long position, boolean withFailures) {
+    ShardList listOf(long incarnation, long position) {
         Taker taker = takers.getOrDefault(incarnation, new Taker());
         List<Grant> kept = new ArrayList<>();
         List<Grant> recalled = new ArrayList<>();
@@ -213,7 +213,7 @@ final class ShardState {
         }
         kept.sort(Comparator.comparingInt(Grant::shard));
         recalled.sort(Comparator.comparingInt(Grant::shard));
-        return new ShardList(position, count(), taker.capacity, kept, recalled, withFailures ? taker.failures : null);
+        return new ShardList(position, count(), taker.capacity, kept, recalled, taker.failures);
     }
 
     ShardSummary summary(GroupState group) {

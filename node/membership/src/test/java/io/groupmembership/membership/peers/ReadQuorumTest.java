@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.wire.CorruptDataException;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +74,7 @@ class ReadQuorumTest {
                 4,
                 17,
                 position.formats(),
-                Optional.of(new StateSize(1L << 33, 5)),
+                new StateSize(1L << 33, 5),
                 true,
                 LogPosition.Condition.UNANSWERED);
 

@@ -34,7 +34,6 @@ class PodLeaveDecisionTest {
                         uid,
                         Optional.of("payments"),
                         true,
-                        false,
                         graceLeftSeconds,
                         ObservedPod.RestartPolicy.ALWAYS,
                         List.of(app),

@@ -39,7 +39,6 @@ class PodRunRulesTest {
                 "uid",
                 Optional.of("payments"),
                 true,
-                false,
                 OptionalLong.empty(),
                 restart,
                 List.of(containers),
@@ -75,7 +74,6 @@ class PodRunRulesTest {
                 "uid",
                 Optional.of("payments"),
                 true,
-                false,
                 OptionalLong.of(30),
                 RestartPolicy.ALWAYS,
                 List.of(APP_1),
@@ -107,7 +105,6 @@ class PodRunRulesTest {
                 "uid",
                 Optional.empty(),
                 true,
-                false,
                 OptionalLong.empty(),
                 RestartPolicy.ALWAYS,
                 List.of(APP_1),
@@ -122,28 +119,10 @@ class PodRunRulesTest {
     }
 
     @Test
-    void anApplicationThatWaitsForItsMembershipIsAdmittedBeforeItRuns() {
-        ObservedPod older = new ObservedPod(
-                "uid",
-                Optional.of("payments"),
-                true,
-                true,
-                OptionalLong.empty(),
-                RestartPolicy.ALWAYS,
-                List.of(waiting("PodInitializing")),
-                false,
-                CREATED,
-                List.of());
-
-        assertThat(standing(older)).isEqualTo(new Admission.Unbound());
-    }
-
-    @Test
     void anAgentInAContainerOfItsOwnJoinsAsAnyProcess() {
         ObservedPod plain = new ObservedPod(
                 "uid",
                 Optional.empty(),
-                false,
                 false,
                 OptionalLong.empty(),
                 RestartPolicy.ALWAYS,

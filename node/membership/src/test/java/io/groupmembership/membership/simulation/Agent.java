@@ -130,7 +130,6 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
         rules = isReleased ? ReleasedRules.ALL : simulation.parts;
         isCurrent = simulation.plan.checksLiveness()
                 || (simulation.plan.outlasts()
-                        && simulation.releases == Simulation.Releases.CURRENT
                         && (simulation.isCalm() || new SplittableRandom(number + 5).nextInt(6) > 0));
         supervisor = new SupervisorModel(simulation, this);
         state = simulation.parts.agentState(options, parts(ofPod.orElseGet(Lending::new)), this, clockNow());
@@ -415,7 +414,7 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     /** What a node does with a request of this agent. */
     void serve(Node node, Command command, Consumer<Optional<Result>> answer) {
         simulation.raft.propose(node, command, result -> {
-            // current agents must do without this, as they do on older nodes
+            // current agents must do without this
             if (isReleased
                     && simulation.parts.nodesRetryJoins()
                     && command instanceof Command.Join join

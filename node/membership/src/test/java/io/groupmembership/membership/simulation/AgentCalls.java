@@ -1,5 +1,8 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.membership.LeaderTerm;
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.CommandRequest;
@@ -14,7 +17,6 @@ import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
 import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
 import io.groupmembership.sidecar.rules.membership.ApiCheck;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LeaveStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
@@ -59,10 +61,6 @@ final class AgentCalls {
 
     int openedStreams;
 
-    /** The incarnation whose lists of shards it follows, and at which node; 0 if it follows none. */
-    private long listing;
-
-    private Node listed;
 
     /** How many streams in a row have brought the state of the fenced member, and were given up at once. */
     private int hastyMoves;
@@ -72,15 +70,11 @@ final class AgentCalls {
     /** A member that is fenced again and again may move once each time. */
     private @Nullable Long lastLeaseEndsNanos;
 
-    /** For a mutation. */
-    private long skippedView;
-
     AgentCalls(Simulation simulation, Agent agent) {
         this.simulation = simulation;
         this.world = simulation.world;
         this.agent = agent;
         node = anyNode();
-        listed = node;
     }
 
     Node node() {
@@ -110,7 +104,7 @@ final class AgentCalls {
             checkApi();
         }
         state.lifecycle().nextRelease().ifPresent(this::sendLeaseRelease);
-        state.lifecycle().nextShardStream().ifPresent(this::followLists);
+        state.lifecycle().skipCheck().reads().next().ifPresent(read -> readTerms(read.content()));
         state.shards().reports().next().ifPresent(report -> {
             world.trace(() -> agent.name() + " sends " + report.content());
             send(
@@ -220,34 +214,29 @@ final class AgentCalls {
     private void sendStep(long incarnation, Step step) {
         world.trace(() -> agent.name() + " sends " + step);
         switch (step) {
-            case Step.GiveUp up -> giveUp(incarnation, up.token());
+            case Step.GiveUp up -> send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.GivesUp(up.token())));
             case Step.Report report ->
                 send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Ready(report.ready())));
             default -> send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Leads(true)));
         }
     }
 
-    private void giveUp(long incarnation, long token) {
-        RequestRetrier<Step> lead = agent.state.lifecycle().leadRequests();
-        switch (simulation.releases) {
-            // without a key, because the nodes forget keys
-            case CURRENT -> send(lead, amend(incarnation, new Amendment.GivesUp(token)));
-            case OLD_NODES -> {
-                Command command = amend(incarnation, new Amendment.Leads(false));
-                if (simulation.parts.oldRequestHasKey()) {
-                    simulation.log.setKey(command, new CommandRequest.IdempotencyKey(agent.number, token, 0));
-                }
-                send(lead, command);
+    private void readTerms(long token) {
+        Node at = node;
+        boolean succeeds = at.alive && at.isUpToDate() && agent.host.sendsRequests() && world.reaches(agent.place, at.place);
+        List<SkipCheck.Term> terms = at.state.terms(agent.group).reversed().stream()
+                .limit(simulation.parts.readsEarlierTerms() ? Long.MAX_VALUE : 1)
+                .map(term -> new SkipCheck.Term(
+                        term.memberId(), Optional.of(term.view()), Optional.ofNullable(term.end()).map(LeaderTerm.End::view)))
+                .toList();
+        agent.deliverLocalInput(succeeds ? world.delay() : REQUEST_NANOS, state -> {
+            tryAnotherIf(!succeeds, at);
+            if (succeeds) {
+                state.lifecycle().skipCheck().onTerms(token, terms);
+            } else {
+                state.lifecycle().skipCheck().onReadFailed("no answer");
             }
-            case OLD_AGENTS -> {
-                Node at = anyNode();
-                Runnable request = () -> world.message(
-                        agent.place, at.place, at, () -> at.oldAgentGivesUp(agent.group, agent.memberId, incarnation));
-                request.run();
-                maybeDuplicateLater(request);
-                agent.deliverLocalInput(REQUEST_NANOS, _ -> lead.onResponse(Optional.of("no answer")));
-            }
-        }
+        });
     }
 
     // ---- joining and leaving
@@ -313,9 +302,6 @@ final class AgentCalls {
     }
 
     private void accept(JoinStage joining, Result.Joined in) {
-        if (simulation.parts.repeatedJoinSkipsViews() && in.incarnation() == agent.heartbeat.incarnation()) {
-            skippedView = in.view();
-        }
         joining.onAccepted(
                 new JoinResponse(
                         agent.group.namespace(),
@@ -330,7 +316,7 @@ final class AgentCalls {
                                 node.state.policy(agent.group).outlasts()),
                         // simulated datagrams need no key
                         new JoinResponse.Heartbeat("", null, null)),
-                in.created() || !simulation.parts.lateAnswerNeedsFullView());
+                in.created());
     }
 
     private static boolean refuse(JoinStage joining, int status, @Nullable Long living) {
@@ -440,21 +426,17 @@ final class AgentCalls {
         });
     }
 
-    void onReceived(ViewStream from, GroupEvent event) {
+    void onReceived(ViewStream from, OwnState own) {
         if (!from.equals(stream)) {
             return;
         }
-        GroupEvent seen = event.view() > skippedView || event.leftReason() != null
-                ? event
-                : new GroupEvent(event.full(), event.view(), null, event.listedIncarnation(), null, null, false);
         agent.update(_ -> {
             from.watch.onProgress();
-
-            boolean goesOn = from.watch.onEvent(seen);
-            if (seen.entry() != null && (goesOn || seen.leftReason() != null)) {
-                agent.wasToldDrained = seen.entry().drained() && (goesOn || agent.wasToldDrained);
-            }
-            if (!goesOn) {
+            boolean goesOn = from.watch.onEvent(own);
+            if (goesOn) {
+                agent.wasToldDrained = own.drained();
+            } else {
+                agent.wasToldDrained &= !Boolean.FALSE.equals(own.wasDrained());
                 end(from);
             }
         });
@@ -502,46 +484,5 @@ final class AgentCalls {
         if (stream != null) {
             stream.silence();
         }
-    }
-
-    // ---- the lists of shards from older nodes. They come from one node at once, and now and then from any other,
-    // which may lag behind
-
-    private void followLists(long incarnation) {
-        listing = incarnation;
-        agent.state.shards().slot().setAbortAction(() -> {
-            listing = 0;
-            agent.deliverLocalInput(0, state -> state.shards().onStreamEnded(Optional.empty(), false));
-        });
-        fetchList(incarnation);
-    }
-
-    private void fetchList(long incarnation) {
-        if (listing == incarnation) {
-            world.timer(
-                    agent,
-                    world.now() + world.between(World.SECOND / 2, 2 * World.SECOND),
-                    () -> fetchList(incarnation));
-            Node any = anyNode();
-            listed = world.chance(0.3) ? any : listed;
-            world.message(agent.place, any.place, any, () -> sendList(any));
-        }
-    }
-
-    void onListChanged(Node at) {
-        if (at.equals(listed) && listing != 0) {
-            world.timer(at, world.now(), () -> sendList(at));
-        }
-    }
-
-    private void sendList(Node from) {
-        long incarnation = listing;
-        from.state
-                .shardsOf(agent.group, agent.memberId, incarnation)
-                .ifPresent(list -> world.message(
-                        from.place,
-                        agent.place,
-                        agent,
-                        () -> agent.update(state -> state.shards().onList(incarnation, list))));
     }
 }

@@ -23,7 +23,6 @@ class AgentSimulationTest {
                 .isEmpty();
     }
 
-    /** Its monitors are older, so only the node itself can end that stream. */
     @Test
     void anAgentLeavesANodeThatIsOutOfTheConfiguration() {
         assertThat(Simulation.run(Plan.ofAgents(2_196), Parts.PRODUCTION).violation())

@@ -60,12 +60,6 @@ class CommandMutationTest {
                         return false;
                     }
                 }),
-                new LeadMutation("a late answer to a join counts as the first", "no leader", new Parts() {
-                    @Override
-                    boolean lateAnswerNeedsFullView() {
-                        return false;
-                    }
-                }),
                 new LeadMutation("a stream that lags comes before the end of the lease", "output", new Parts() {
                     @Override
                     AgentState agentState(AgentSettings settings, RuleFactory parts, AgentLog output, long nowNanos) {

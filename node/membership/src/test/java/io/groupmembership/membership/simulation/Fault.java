@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.Command;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -71,8 +70,6 @@ record Fault(Kind kind, long atMillis, long seed) {
             case CHANGE_UNHEARD -> ofLeaders.changeUnheard();
             case CRASH_COMMAND -> ofLeaders.crashCommand();
             case FAIL_CHECK -> ofLeaders.failCheck();
-            case OLD_NODES -> simulation.releases = Simulation.Releases.OLD_NODES;
-            case OLD_AGENTS -> simulation.releases = Simulation.Releases.OLD_AGENTS;
             case DRAIN -> ofLeaders.drain();
             case FLAP_READINESS -> ofLeaders.flapReadiness();
             case SELF_DRAIN -> ofLeaders.drainItself();
@@ -87,7 +84,6 @@ record Fault(Kind kind, long atMillis, long seed) {
             case RESTORE -> new RecoveryFaults(simulation, random).restore();
             case RESTORE_WITH_LONG_LEASES -> new RecoveryFaults(simulation, random).restoreWithLongLeases();
             case MIXED -> simulation.raft.batches = true;
-            case LATEST_LEVEL -> ofMembers.admin(new Command.MoveSeats(List.of()));
             case SHRINK_BESIDE_TAKEOVER -> ofMembers.shrinkBesideTakeover();
             case CHOICES -> simulation.hasChoices = true;
             case MOVE_LEAD -> new LeaderChoiceFaults(simulation, random).moveLead();
@@ -153,8 +149,6 @@ record Fault(Kind kind, long atMillis, long seed) {
         CRASH_SUSPECTING,
         STOP_LEADER_OF_CUT,
         APPLICATIONS,
-        OLD_NODES,
-        OLD_AGENTS,
         DRAIN,
         FLAP_READINESS,
         SELF_DRAIN,
@@ -185,7 +179,6 @@ record Fault(Kind kind, long atMillis, long seed) {
         PAUSE_WORKER,
         RESTART_WORKER,
         MIXED,
-        LATEST_LEVEL,
         SHRINK_BESIDE_TAKEOVER,
         SLOW_LINK,
         RESTORE_WITH_LONG_LEASES,
@@ -219,7 +212,7 @@ record Fault(Kind kind, long atMillis, long seed) {
         END_PROGRAM,
         END_AGENT,
         HANG_PROGRAM,
-        /** Pings carry fingerprints. The other plans keep the schedules that they had with nodes of 0.3.0. */
+        /** Pings carry fingerprints. The other plans keep the schedules that they had. */
         IDLE_MEMBERS
     }
 

@@ -9,7 +9,6 @@ import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.heartbeat.Availability;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
-import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.rules.lease.MemberState;
 import io.groupmembership.sidecar.rules.membership.StreamSuspension;
 import java.time.Duration;
@@ -223,27 +222,6 @@ class IdleSimulationTest {
             group.idle.getLast().host.http = Host.Http.DROPPED;
             assertThat(group.probe(group.idle.getFirst(), 150)).containsExactly(Availability.AVAILABLE);
             assertThat(group.probe(group.idle.getLast(), 3_200)).singleElement().matches(Availability::isDisconnected);
-        });
-    }
-
-    @Test
-    void withOlderNodesEveryAgentHasAStream() {
-        Parts mutation = new Parts() {
-            @Override
-            StreamSuspension streamSuspension(SplittableRandom random) {
-                return new StreamSuspension(random) {
-                    @Override
-                    protected boolean matches(long fingerprint) {
-                        return super.matches(fingerprint) || (isSuspended() && fingerprint == OwnState.NEEDS_STREAM);
-                    }
-                };
-            }
-        };
-        check(mutation, group -> {
-            group.simulation.releases = Simulation.Releases.OLD_NODES;
-            group.stopNodesFor(1_000);
-            group.run(20_000);
-            assertThat(group.idle).allMatch(agent -> agent.calls.hasStream());
         });
     }
 

@@ -25,12 +25,6 @@ class JobSimulationTest {
         assertThat(SeedRunner.assertNothingBreaks("jobs", Plan::ofJobs, 0, 100)).isGreaterThan(300);
     }
 
-    @Test
-    void aFailingShardMovesAlthoughItsOwnersNodeMissedTheNewFormatLevel() {
-        assertThat(Simulation.run(Plan.ofJobs(2_171), Parts.PRODUCTION).violation())
-                .isEmpty();
-    }
-
     @ParameterizedTest
     @MethodSource("mutations")
     void aBrokenRuleViolatesItsProperty(LeadMutation mutation) {

@@ -114,12 +114,6 @@ final class LeadChecks {
         return simulation.world.now() - termsBegun.getOrDefault(token, Long.MIN_VALUE / 2);
     }
 
-    /** Older agents ignore a request to yield, and streams of whole views don't carry it. */
-    boolean allHearOfMoves() {
-        return simulation.releases == Simulation.Releases.CURRENT
-                && simulation.nodes().stream().noneMatch(Node::sendsWholeViews);
-    }
-
     /** Once a leader has worked for a while, no standby has a higher priority than the one that is next. */
     private void checkLine(MembershipState state) {
         List<Member> line = state.view(Faults.PAYMENTS).map(GroupView::members).orElse(List.of()).stream()
@@ -136,11 +130,6 @@ final class LeadChecks {
                 && nanosSinceBeginOf(line.getFirst().leadOrder()) > 45 * World.SECOND) {
             throw new Violation("choice: " + standbys.getFirst().memberId() + " is next, but is not the best");
         }
-    }
-
-    /** The recovery of an old node keeps the tokens in its views. */
-    void forgetOrders() {
-        latestOrders.clear();
     }
 
     /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */

@@ -60,11 +60,6 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                 new LeadMutation("leading again with a retired token", TWO_LEADERS, candidacy(LeadsAgain::new)),
                 new LeadMutation("the token serves as a receipt", TWO_LEADERS, 15_600, new Parts() {
                     @Override
-                    boolean allSendWholeViews() {
-                        return true;
-                    }
-
-                    @Override
                     Candidacy candidacy(long incarnation, LongSupplier clock) {
                         return new TakesToken(incarnation);
                     }
@@ -73,12 +68,6 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                     @Override
                     public boolean givingUpIgnoresToken() {
                         return true;
-                    }
-                }),
-                new LeadMutation("the request to an old node has no key", TWO_LEADERS, new Parts() {
-                    @Override
-                    boolean oldRequestHasKey() {
-                        return false;
                     }
                 }),
                 new LeadMutation("a recovery keeps the tokens", TOKENS, new Parts() {
@@ -101,12 +90,6 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                     }
                 }),
                 new LeadMutation("each change of the member restarts the wait", NO_LEADER, candidacy(WaitsAnew::new)),
-                new LeadMutation("a repeated join skips views", NO_LEADER, new Parts() {
-                    @Override
-                    boolean repeatedJoinSkipsViews() {
-                        return true;
-                    }
-                }),
                 new LeadMutation("heartbeats hide changes of the member's state", NO_LEADER, new Parts() {
                     @Override
                     long ownPosition(long position) {

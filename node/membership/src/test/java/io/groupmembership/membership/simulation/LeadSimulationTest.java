@@ -2,9 +2,6 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.GroupKey;
-import io.groupmembership.membership.Member;
-import io.groupmembership.membership.lead.LegacyHandovers;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -27,28 +24,6 @@ class LeadSimulationTest {
             assertThat(Simulation.run(Plan.ofLead(seed), Parts.PRODUCTION))
                     .isEqualTo(Simulation.run(Plan.ofLead(seed), Parts.PRODUCTION));
         }
-    }
-
-    @Test
-    void nodesMakeUpForOldAgentsWhoseStreamsWork() {
-        assertThat(violations(Plan::ofOldAgents, 200, Parts.PRODUCTION)).isEmpty();
-    }
-
-    @Test
-    void oldAgentsGiveTwoLeadersIfNodesDoNotWait() {
-        Parts trusting = new Parts() {
-            @Override
-            LegacyHandovers legacyHandovers() {
-                return new LegacyHandovers() {
-                    @Override
-                    public Decision decide(GroupKey group, Member member, long nowNanos) {
-                        return new Decision.GiveUp(member.leadOrder());
-                    }
-                };
-            }
-        };
-        assertThat(violations(Plan::ofOldAgents, 200, trusting).anyMatch(one -> one.startsWith("two leaders")))
-                .isTrue();
     }
 
     static Stream<String> violations(LongFunction<Plan> plans, int seeds, Parts parts) {

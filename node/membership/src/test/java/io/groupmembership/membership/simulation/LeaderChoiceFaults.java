@@ -75,8 +75,7 @@ final class LeaderChoiceFaults extends Faults {
         if (leader.isEmpty()
                 || transferees.isEmpty()
                 || state.policy(PAYMENTS).preempts()
-                || simulation.successionNanos() > 0
-                || !simulation.leadChecks.allHearOfMoves()) {
+                || simulation.successionNanos() > 0) {
             return;
         }
         Member transferee = transferees.get(oneOf(transferees.size()));

@@ -1,6 +1,5 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
@@ -35,8 +34,7 @@ final class LinkTrials extends Faults {
         }
         Member leader = candidates.getFirst();
         simulation.checks.excused.add(simulation.clientOf(leader));
-        boolean seatsCanMove = state.level().includes(FormatLevel.LEVEL_8)
-                && state.nodes().stream().filter(NodeRecord::live).count() >= 5;
+        boolean seatsCanMove = state.nodes().stream().filter(NodeRecord::live).count() >= 5;
         if (leader.hasSeats() && seatsCanMove && chance(0.7)) {
             cutTwoSeats(leader);
         } else {

@@ -16,7 +16,6 @@ import io.groupmembership.membership.detection.MemberMonitor;
 import io.groupmembership.membership.detection.MonitorAssignments;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.detection.NodeFlapHistory;
-import io.groupmembership.membership.lead.LegacyHandovers;
 import io.groupmembership.membership.peers.PeerMessage;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.membership.state.RestoreLeaseWait;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -55,7 +53,6 @@ final class Node extends Actor implements EventSink {
     private int receivedTo = -1;
 
     private MonitorAssignments assignments;
-    private LegacyHandovers legacyHandovers = new LegacyHandovers();
     private RestoreLeaseWait restoreWait = new RestoreLeaseWait(0);
     private long bootId;
     private long beats;
@@ -92,7 +89,6 @@ final class Node extends Actor implements EventSink {
         bootId = machine(place).bootId(world.random.nextLong());
         beats = 0;
         restoreWait = simulation.parts.restoreWait(clockNow());
-        legacyHandovers = simulation.parts.legacyHandovers();
         leaderRole = null;
         flapHistory = new NodeFlapHistory();
         heartbeats = new NodeHeartbeats(simulation, this);
@@ -163,39 +159,8 @@ final class Node extends Actor implements EventSink {
         return servesClients() && !tooEarly;
     }
 
-    /** An old agent gives up the lead, without a token. It repeats a request that has to wait. */
-    void oldAgentGivesUp(GroupKey group, String memberId, long incarnation) {
-        state.member(group, memberId)
-                .filter(member -> member.incarnation() == incarnation && isUpToDate())
-                .ifPresent(member -> {
-                    switch (legacyHandovers.decide(group, member, clockNow())) {
-                        case LegacyHandovers.Decision.Ignore _ -> {}
-                        case LegacyHandovers.Decision.Wait(long nanos) ->
-                            world.timer(
-                                    this,
-                                    clock.trueTimeOf(clockNow() + nanos),
-                                    () -> oldAgentGivesUp(group, memberId, incarnation));
-                        case LegacyHandovers.Decision.GiveUp(long token) ->
-                            simulation.raft.propose(
-                                    this,
-                                    new Command.Amend(
-                                            group,
-                                            memberId,
-                                            OptionalLong.of(incarnation),
-                                            List.of(new Command.Amendment.GivesUp(token))));
-                    }
-                });
-    }
-
-    /** Whether it is of a release that sends agents the views of their whole group. Releases mix in some schedules. */
-    boolean sendsWholeViews() {
-        return simulation.releases != Simulation.Releases.CURRENT
-                || simulation.parts.allSendWholeViews()
-                || (simulation.plan.seed() % 3 == 0 && place % 2 == 0 && !simulation.plan.checksLiveness());
-    }
-
     boolean sendsFingerprints() {
-        return simulation.plan.hasIdleMembers() && !sendsWholeViews();
+        return simulation.plan.hasIdleMembers();
     }
 
     private <T> T read(Function<MembershipState, T> reader) {
@@ -274,7 +239,6 @@ final class Node extends Actor implements EventSink {
     }
 
     private void reconcile() {
-        legacyHandovers.forgetAll();
         if (leaderRole != null) {
             state.shardedGroups().forEach(leaderRole::onShardsChanged);
         }
@@ -319,10 +283,6 @@ final class Node extends Actor implements EventSink {
         simulation.checks.onViewInstalled(this, change);
         assignments.onViewChanged(change);
         availability.onViewChanged(change);
-        legacyHandovers.onViewChanged(state, change, clockNow());
-        if (sendsWholeViews()) {
-            flushStreams();
-        }
     }
 
     @Override
@@ -343,9 +303,6 @@ final class Node extends Actor implements EventSink {
 
     @Override
     public void onShardsChanged(GroupKey group, Set<Long> incarnations) {
-        simulation.agents().stream()
-                .filter(agent -> incarnations.contains(agent.heartbeat.incarnation()))
-                .forEach(agent -> agent.calls.onListChanged(this));
         if (leaderRole != null) {
             leaderRole.onShardsChanged(group);
         }

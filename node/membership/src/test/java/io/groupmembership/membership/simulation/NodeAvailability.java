@@ -34,7 +34,7 @@ final class NodeAvailability implements FailoverCoordinator.Log {
 
     /** The schedules of the other plans were found with nodes of 0.3.0, which take every member for available. */
     boolean isCurrent() {
-        return simulation.plan.hasAllFeatures() && simulation.releases == Simulation.Releases.CURRENT;
+        return simulation.plan.hasAllFeatures();
     }
 
     AvailabilityProber prober(Runnable afterAnswer) {

@@ -3,7 +3,6 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Disconnection;
 import io.groupmembership.membership.Evidence;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.availability.UnavailableMembers;
@@ -118,7 +117,7 @@ final class NodeHeartbeats implements MonitorActions {
         }
         return new Client.StateHint(
                 watch.view.view(),
-                node.sendsWholeViews() ? 0 : simulation.parts.ownPosition(lastChanges.positionOf(watch.incarnation())),
+                simulation.parts.ownPosition(lastChanges.positionOf(watch.incarnation())),
                 watch.fingerprint());
     }
 
@@ -223,7 +222,7 @@ final class NodeHeartbeats implements MonitorActions {
         Member member = memberMonitor.member().member();
         world.trace(() -> node.name() + " wants " + describe(member) + " given to " + to);
         if (memberMonitor.isOneOfThree()) {
-            if (simulation.parts.movesSeats() && node.state.level().includes(FormatLevel.LEVEL_8)) {
+            if (simulation.parts.movesSeats()) {
                 simulation.raft.propose(node, new Command.MoveSeats(List.of(NodeMonitor.seatMove(memberMonitor, to))));
             }
             return;

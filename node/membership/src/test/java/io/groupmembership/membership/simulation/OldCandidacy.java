@@ -6,7 +6,7 @@ import io.groupmembership.sidecar.rules.promise.Promises;
 import java.util.OptionalLong;
 
 /**
- * The lead as the agents of the release before {@link Candidacy} handle it. They lead again with a token that they have
+ * A mutation: the lead as agents of 0.1.0 handled it. They lead again with a token that they have
  * offered to give up, and after an application has drained itself once, they never wait for it again.
  */
 class OldCandidacy extends Candidacy {

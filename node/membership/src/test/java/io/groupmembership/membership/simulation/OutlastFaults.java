@@ -92,7 +92,7 @@ final class OutlastFaults extends Faults {
         }
         Agent agent = found.get();
         Member member = state.leader(PAYMENTS).orElseThrow();
-        int kind = agent.isCurrent && simulation.leadChecks.allHearOfMoves() ? oneOf(5) : 0;
+        int kind = agent.isCurrent ? oneOf(5) : 0;
         if (kind == 0) {
             killAllNodes(10 * World.SECOND);
             MemberSnapshot before = agent.state.snapshot();

@@ -12,7 +12,6 @@ import io.groupmembership.membership.detection.NodeLiveness;
 import io.groupmembership.membership.detection.NodeMonitor;
 import io.groupmembership.membership.detection.SeatVoteCounter;
 import io.groupmembership.membership.lead.LeadPlanner;
-import io.groupmembership.membership.lead.LegacyHandovers;
 import io.groupmembership.membership.shards.ShardPlanner;
 import io.groupmembership.membership.state.RestoreLeaseWait;
 import io.groupmembership.membership.state.SimulatedState;
@@ -200,10 +199,6 @@ class Parts implements SimulatedState.Mutation {
         return failures;
     }
 
-    boolean lateAnswerNeedsFullView() {
-        return true;
-    }
-
     boolean launcherHearsOfBothTimes() {
         return true;
     }
@@ -242,28 +237,15 @@ class Parts implements SimulatedState.Mutation {
         return position;
     }
 
-    /** For a mutation whose rare schedule was found with such nodes. */
-    boolean allSendWholeViews() {
-        return false;
-    }
-
     boolean notifiesOwnStateChanges() {
         return true;
-    }
-
-    LegacyHandovers legacyHandovers() {
-        return new LegacyHandovers();
     }
 
     boolean leadsWithoutLease() {
         return false;
     }
 
-    boolean repeatedJoinSkipsViews() {
-        return false;
-    }
-
-    boolean oldRequestHasKey() {
+    boolean readsEarlierTerms() {
         return true;
     }
 

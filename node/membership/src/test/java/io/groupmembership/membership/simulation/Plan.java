@@ -68,13 +68,11 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
     static Plan ofLead(long seed) {
         SplittableRandom random = new SplittableRandom(~seed);
         if (random.nextInt(10) == 0) {
-            return ofOldSurvivor(seed);
+            return ofRecovery(seed);
         }
         Plan usual = of(seed);
         List<Fault> faults = leadFaults(random, Fault.OF_LEADERS);
-        if (random.nextInt(4) == 0) {
-            faults.add(new Fault(Fault.Kind.OLD_NODES, 0, 0));
-        }
+        int _ = random.nextInt(4); // keeps the schedules of known seeds
         if (random.nextInt(4) == 0) {
             Fault.Kind disaster = random.nextBoolean() ? Fault.Kind.FORCED_RECOVERY : Fault.Kind.RESTORE;
             faults.add(new Fault(disaster, random.nextLong(10_000, 30_000), random.nextLong()));
@@ -85,14 +83,12 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults).with(random.nextBoolean() ? Ending.ALL_IS_WELL : usual.ending);
     }
 
-    /** Like {@link #ofLead}, with checks, and commands that run only on the leader. Those need the present nodes. */
+    /** Like {@link #ofLead}, with checks, and commands that run only on the leader. */
     static Plan ofCommands(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Plan usual = ofLead(seed);
         List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.COMMANDS, 0, 0)));
-        usual.faults.stream()
-                .filter(fault -> fault.kind() != Fault.Kind.OLD_NODES)
-                .forEach(faults::add);
+        faults.addAll(usual.faults);
         for (int i = random.nextInt(2, 12); i > 0; i--) {
             Fault.Kind kind = Fault.OF_COMMANDS.get(random.nextInt(Fault.OF_COMMANDS.size()));
             faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
@@ -106,7 +102,6 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         Plan usual = random.nextBoolean() ? ofCommands(seed) : ofAgents(seed);
         List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.STANDBY_CHECKS, 0, 0)));
         faults.addAll(usual.faults);
-        faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_AGENTS);
         for (int i = random.nextInt(5, 30); i > 0; i--) {
             faults.add(new Fault(Fault.Kind.FAIL_CHECK, random.nextLong(500, FAULTS_MILLIS), random.nextLong()));
         }
@@ -170,7 +165,6 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
 
     private static Plan withShards(Plan usual, SplittableRandom random) {
         List<Fault> faults = new ArrayList<>(usual.faults);
-        faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_NODES);
         faults.add(1, new Fault(Fault.Kind.SHARDS, 0, 0));
         faults.add(new Fault(Fault.Kind.RESIZE, random.nextLong(2_000, 7_000), random.nextLong()));
         for (int i = random.nextInt(4, 20); i > 0; i--) {
@@ -192,10 +186,10 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             default -> ofShards(seed);
         };
         List<Fault> faults = new ArrayList<>(usual.faults);
-        faults.removeIf(fault -> List.of(Fault.Kind.OLD_NODES, Fault.Kind.RESTORE, Fault.Kind.FORCED_RECOVERY)
+        faults.removeIf(fault -> List.of(Fault.Kind.RESTORE, Fault.Kind.FORCED_RECOVERY)
                 .contains(fault.kind()));
         faults.add(new Fault(Fault.Kind.MIXED, 0, 0));
-        faults.add(new Fault(Fault.Kind.LATEST_LEVEL, 2_000, random.nextLong()));
+        long _ = random.nextLong(); // keeps the schedules of known seeds
         List<Fault.Kind> large = List.of(
                 Fault.Kind.SHRINK_BESIDE_TAKEOVER,
                 Fault.Kind.RESTORE_WITH_LONG_LEASES,
@@ -233,18 +227,15 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return new Plan(seed, usual.nodes, usual.clocksDrift, policy, usual.ending, List.copyOf(faults));
     }
 
-    /** Like {@link #ofLead}, {@link #ofCommands}, {@link #ofAgents} or {@link #ofOldAgents}, with chosen leaders. */
+    /** Like {@link #ofLead}, {@link #ofCommands} or {@link #ofAgents}, with chosen leaders. */
     static Plan ofChoices(long seed) {
         SplittableRandom random = new SplittableRandom(seed + 4 * ANOTHER_STREAM);
         Plan usual = switch (random.nextInt(8)) {
-            // holding back their leaders has a known risk
-            case 0 -> ofOldAgents(seed, List.of(Fault.Kind.PAUSE_APPLICATION, Fault.Kind.RESTART_APPLICATION));
             case 1 -> ofAgents(seed);
             case 2, 3, 4 -> ofCommands(seed);
             default -> ofLead(seed);
         };
         List<Fault> faults = new ArrayList<>(usual.faults);
-        faults.removeIf(fault -> fault.kind() == Fault.Kind.OLD_NODES);
         faults.add(new Fault(Fault.Kind.CHOICES, 0, 0));
         for (int i = random.nextInt(0, 10); i > 0; i--) {
             faults.add(new Fault(Fault.Kind.MOVE_LEAD, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
@@ -256,7 +247,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults);
     }
 
-    /** Like {@link #ofCommands}, with a group that outlasts outages, older agents, and often pods or shards. */
+    /** Like {@link #ofCommands}, with a group that outlasts outages, simpler agents, and often pods or shards. */
     static Plan ofOutlast(long seed) {
         SplittableRandom random = new SplittableRandom(seed + 5 * ANOTHER_STREAM);
         Plan usual = random.nextInt(3) == 0 ? withShards(ofCommands(seed), random) : ofCommands(seed);
@@ -363,30 +354,12 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return hasCurrentAgents() ? SEAT_POLICIES : POLICIES;
     }
 
-    /** A forced recovery by a node of the previous release, which keeps members and their tokens. */
-    private static Plan ofOldSurvivor(long seed) {
+    /** A forced recovery among faults of the lead. */
+    private static Plan ofRecovery(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Fault> faults = leadFaults(random, Fault.OF_LEADERS);
-        faults.add(new Fault(Fault.Kind.OLD_NODES, 0, 0));
         faults.add(new Fault(Fault.Kind.FORCED_RECOVERY, random.nextLong(10_000, 30_000), random.nextLong()));
         return of(seed).with(faults).with(Ending.ALL_IS_WELL);
-    }
-
-    /** Agents of the previous release, with the faults that nodes can make up for. */
-    static Plan ofOldAgents(long seed) {
-        return ofOldAgents(
-                seed,
-                List.of(
-                        Fault.Kind.DRAIN,
-                        Fault.Kind.SELF_DRAIN,
-                        Fault.Kind.FLAP_READINESS,
-                        Fault.Kind.PAUSE_APPLICATION));
-    }
-
-    private static Plan ofOldAgents(long seed, List<Fault.Kind> kinds) {
-        List<Fault> faults = leadFaults(new SplittableRandom(seed), kinds);
-        faults.add(new Fault(Fault.Kind.OLD_AGENTS, 0, 0));
-        return new Plan(seed, 3, false, POLICIES.getFirst(), Ending.ALL_IS_WELL, List.copyOf(faults));
     }
 
     private static List<Fault> leadFaults(SplittableRandom random, List<Fault.Kind> kinds) {

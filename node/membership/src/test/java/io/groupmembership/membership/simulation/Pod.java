@@ -250,7 +250,6 @@ final class Pod {
                 name,
                 Optional.empty(),
                 true,
-                false,
                 OptionalLong.empty(),
                 ObservedPod.RestartPolicy.ALWAYS,
                 List.of(app),
@@ -269,7 +268,6 @@ final class Pod {
                 seen.uid(),
                 labelled ? Optional.of(group.name()) : Optional.empty(),
                 seen.injected(),
-                seen.startsAsMember(),
                 deletionSeconds.stream()
                         .map(end -> end - clockNow() / World.SECOND)
                         .findAny(),

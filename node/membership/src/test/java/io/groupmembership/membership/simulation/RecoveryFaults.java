@@ -38,11 +38,7 @@ final class RecoveryFaults extends Faults {
                     survivor.state.longestHeldLeaseMillis(),
                     simulation.plan.policy().leaseMillis());
             world.after(leaseMillis * World.MILLI, () -> {
-                boolean renews = simulation.releases == Simulation.Releases.CURRENT;
-                if (!renews) {
-                    simulation.leadChecks.forgetOrders();
-                }
-                append(new Command.Recover(EPOCH, proven, renews && simulation.parts.recoveryRenewsTokens()));
+                append(new Command.Recover(EPOCH, proven, simulation.parts.recoveryRenewsTokens()));
                 begin();
             });
         });

@@ -3,8 +3,8 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -33,7 +33,6 @@ final class Scenario {
         simulation.hasChoices = true;
         simulation.start();
         simulation.world.runUntil(5 * World.SECOND);
-        propose(FormatLevel.LEVEL_8.raisingCommand());
         propose(new Command.PutPolicy(Faults.PAYMENTS, policy));
         run(1);
     }
@@ -59,15 +58,32 @@ final class Scenario {
         return join(memberId, true);
     }
 
+    /** Starts a job with {@code --or-skip}, and returns as soon as it has the answer to its join. */
+    Agent joinJob(String memberId) {
+        WhileLeaderOptions once = new WhileLeaderOptions(Duration.ofSeconds(2), false, true, Duration.ZERO);
+        Agent agent = start(memberId, Optional.of(once), false);
+        for (int millis = 0; millis < 5_000 && agent.state.snapshot().incarnation() == 0; millis++) {
+            simulation.world.runUntil(simulation.world.now() + World.MILLI / 10);
+        }
+        assertThat(agent.state.snapshot().incarnation()).isPositive();
+        return agent;
+    }
+
     private Agent join(String memberId, boolean perShard) {
+        Agent agent = start(memberId, Optional.empty(), perShard);
+        run(1);
+        return agent;
+    }
+
+    private Agent start(String memberId, Optional<WhileLeaderOptions> whileLeader, boolean perShard) {
         simulation.agentOptions = drawn -> new SimulatedAgentOptions(
                 drawn.group(),
                 memberId,
                 false,
                 drawn.nodeCount(),
                 HeartbeatMode.UDP,
-                perShard,
-                Optional.empty(),
+                perShard || whileLeader.isPresent(),
+                whileLeader,
                 Optional.of(Duration.ofSeconds(2)).filter(_ -> perShard),
                 new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.empty(), false),
                 Optional.empty(),
@@ -76,7 +92,6 @@ final class Scenario {
                 .addClient(100L * simulation.agents().size(), Faults.PAYMENTS, memberId)
                 .orElseThrow();
         assertThat(agent.isReleased).isFalse();
-        run(1);
         return agent;
     }
 

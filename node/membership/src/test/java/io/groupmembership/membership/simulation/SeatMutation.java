@@ -205,11 +205,6 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                 }),
                 new SeatMutation("condemning ignores the incarnation", "validity", 1_490, new Parts() {
                     @Override
-                    boolean allSendWholeViews() {
-                        return true;
-                    }
-
-                    @Override
                     public boolean condemnIgnoresIncarnation() {
                         return true;
                     }

@@ -1,7 +1,6 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.FormatLevel;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -40,11 +39,6 @@ final class ShardFaults extends Faults {
     }
 
     void breakMachine() {
-        admin(FormatLevel.LEVEL_8.raisingCommand());
-        // that may get lost, also to a fault that ends late
-        world.at(
-                Plan.FAULTS_MILLIS * World.MILLI + 25 * World.SECOND,
-                () -> admin(FormatLevel.LEVEL_8.raisingCommand()));
         simulation.agents().stream()
                 .filter(agent ->
                         agent.alive && (agent.options.perShard().isPresent() || simulation.hasJobs) && chance(0.7))

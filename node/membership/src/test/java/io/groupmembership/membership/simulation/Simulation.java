@@ -1,7 +1,6 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;
@@ -55,14 +54,6 @@ final class Simulation {
     final GroundTruth groundTruth = new GroundTruth(this);
     final Optional<LivenessChecks> liveness;
 
-    /** Which release the processes run. */
-    enum Releases {
-        CURRENT,
-        OLD_NODES,
-        OLD_AGENTS
-    }
-
-    Releases releases = Releases.CURRENT;
     /** Whether new members have applications, and follow views. */
     boolean hasApplications;
     /** Whether those applications may have checks, and may run only on the leader. */
@@ -181,7 +172,6 @@ final class Simulation {
             hasApplications = true;
             hasCommands = true;
             hasChoices = true;
-            world.at(5 * World.SECOND, () -> raft.propose(nodes.getFirst(), FormatLevel.LEVEL_8.raisingCommand()));
             liveness.get().run();
             return;
         }
@@ -278,7 +268,7 @@ final class Simulation {
                     world.after(CALM_NANOS, () -> new LinkTrials(this, world.random.split()).runOne());
                 } else if (plan.hasCurrentAgents()) {
                     world.after(CALM_NANOS, () -> new SeatTrials(this, world.random.split()).runOne());
-                } else if (hasApplications && releases != Releases.OLD_AGENTS && successionNanos() == 0) {
+                } else if (hasApplications && successionNanos() == 0) {
                     world.after(CALM_NANOS, () -> new LeadFaults(this, world.random.split()).timeHandover());
                 }
             }
@@ -368,7 +358,7 @@ final class Simulation {
         if (hasCommands) {
             return parts.checkedCandidacy(incarnation, role);
         }
-        return releases == Releases.OLD_AGENTS ? new OldCandidacy(incarnation) : parts.candidacy(incarnation, clock);
+        return parts.candidacy(incarnation, clock);
     }
 
     Optional<Node> mostRecent() {

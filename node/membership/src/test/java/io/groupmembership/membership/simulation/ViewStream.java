@@ -1,24 +1,16 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.Member;
-import io.groupmembership.membership.ViewChange;
-import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.sidecar.rules.membership.GroupEvent;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.WatchStage;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
-/** One connection on which a node sends an agent its member's state, or an older node the group's views. */
+/** One connection on which a node sends an agent its member's state. */
 final class ViewStream {
     private static final long RETRANSMIT_NANOS = 500 * World.MILLI;
     private static final long BARRIER_NANOS = 5 * World.SECOND;
-    private static final long KEEP_ALIVE_NANOS = 15 * World.SECOND;
-    private static final long SILENCE_NANOS = 45 * World.SECOND;
 
     final Node node;
     final WatchStage watch;
@@ -27,13 +19,11 @@ final class ViewStream {
     private final Simulation simulation;
     private final World world;
     private final Agent agent;
-    private final Optional<UUID> instance;
-    private final boolean isOwn;
-    private final boolean mayHaveOlderMonitor;
+    private final UUID instance;
     private final long openedNanos;
+    private final long knownView;
     private boolean isDue = true;
     private List<?> told = List.of();
-    private long position;
     private long lastArrivalNanos;
     private boolean silent;
     private boolean closed;
@@ -46,10 +36,8 @@ final class ViewStream {
         this.node = node;
         this.incarnation = action.incarnation();
         this.instance = action.instance();
-        this.isOwn = instance.isPresent() && !node.sendsWholeViews();
-        this.mayHaveOlderMonitor = simulation.nodes().stream().anyMatch(Node::sendsWholeViews);
         this.watch = action.watch();
-        this.position = action.after().orElse(-1);
+        this.knownView = agent.state.snapshot().view();
     }
 
     void open() {
@@ -75,8 +63,7 @@ final class ViewStream {
             node.streams.add(this);
             flush();
             repeatLater();
-            keepAliveLater();
-            if (!agent.hasLease() || (isOwn && mayHaveOlderMonitor)) {
+            if (!agent.hasLease()) {
                 endIfCutOff();
             }
         } else if (world.now() < untilNanos) {
@@ -88,15 +75,11 @@ final class ViewStream {
 
     /** A real read barrier waits for the member's join, but the simulated one may be an entry behind. */
     private boolean lacksTheJoin() {
-        return isOwn
-                && node.state.viewNumber(agent.group) <= position
+        return node.state.viewNumber(agent.group) < knownView
                 && ownState().shards() == null;
     }
 
-    /**
-     * A node that has lost the others ends its streams. Older ones don't, so that is left out if heartbeats can show what
-     * the stream misses. Those of an older monitor show no change of shards.
-     */
+    /** A node that has lost the others ends its streams. That is left out if heartbeats can show what the stream misses. */
     private void endIfCutOff() {
         world.timer(node, world.now() + 2 * BARRIER_NANOS, () -> {
             if (!closed && !silent && !node.isUpToDate()) {
@@ -109,22 +92,18 @@ final class ViewStream {
 
     /** The member's own state has changed. */
     void onOwnStateChanged() {
-        if (isOwn && !isDue) {
+        if (!isDue) {
             isDue = true;
             world.timer(node, world.now(), this::flush);
         }
     }
 
     private void repeatLater() {
-        if (isOwn && !closed && !silent) {
+        if (!closed && !silent) {
             world.timer(node, world.now() + OwnState.REPEAT_NANOS, () -> {
                 if (!isDue && !closed && !urgent(ownState()).equals(told)) {
                     throw new Violation("stream: " + node.name() + " has not told " + agent.name() + " " + ownState()
                             + ", but " + told);
-                }
-                if (agent.isBroken && !closed && !silent && simulation.isFaulty(node)) {
-                    // as in endIfCutOff: no heartbeat shows that a new format level allows reports of failing shards
-                    arrive(() -> agent.calls.onStreamBroken(this));
                 }
                 onOwnStateChanged();
                 repeatLater();
@@ -132,22 +111,8 @@ final class ViewStream {
         }
     }
 
-    /** A stream of a quiet group has only these. */
-    private void keepAliveLater() {
-        if (!isOwn) {
-            world.timer(node, world.now() + KEEP_ALIVE_NANOS, () -> {
-                if (!closed && !silent) {
-                    if (world.reaches(node.place, agent.place)) {
-                        agent.deliverLocalInput(0, _ -> watch.onProgress());
-                    }
-                    keepAliveLater();
-                }
-            });
-        }
-    }
-
     private OwnState ownState() {
-        return node.state.ownState(agent.group, agent.memberId, incarnation, instance.orElseThrow());
+        return node.state.ownState(agent.group, agent.memberId, incarnation, instance);
     }
 
     /** What must not wait for a repetition. */
@@ -171,70 +136,17 @@ final class ViewStream {
 
     /** Sends what the node has applied. */
     void flush() {
-        long view = node.state.viewNumber(agent.group);
-        if (closed || silent || (isOwn ? !isDue : view == position)) {
+        if (closed || silent || !isDue) {
             return;
         }
         if (!world.reaches(node.place, agent.place)) {
             world.timer(node, world.now() + RETRANSMIT_NANOS, this::flush);
             return;
         }
-        if (isOwn) {
-            OwnState own = ownState();
-            isDue = false;
-            told = urgent(own);
-            arrive(() -> agent.calls.onReceived(this, GroupEvent.of(own, agent.memberId)));
-            return;
-        }
-        List<GroupEvent> events = node.state
-                .changesSince(agent.group, position)
-                .map(changes -> changes.stream().map(this::event).toList())
-                .orElseGet(() -> List.of(wholeView(view)));
-        position = view;
-        events.forEach(event -> arrive(() -> agent.calls.onReceived(this, event)));
-    }
-
-    private GroupEvent event(ViewChange change) {
-        return event(
-                false,
-                change.view(),
-                change.leader(),
-                Stream.concat(change.joined().stream(), change.amended().stream())
-                        .filter(this::isMember)
-                        .findFirst(),
-                change.left().stream()
-                        .filter(left -> isMember(left.member()))
-                        .map(left -> left.reason().word())
-                        .findFirst());
-    }
-
-    private GroupEvent wholeView(long view) {
-        return event(
-                true,
-                view,
-                node.state.leader(agent.group).map(Member::memberId),
-                node.state.member(agent.group, agent.memberId),
-                Optional.empty());
-    }
-
-    private GroupEvent event(
-            boolean full, long view, Optional<String> leader, Optional<Member> listed, Optional<String> leftReason) {
-        Optional<Member> own = listed.filter(this::isMember);
-        return new GroupEvent(
-                full,
-                view,
-                leader.orElse(null),
-                listed.map(Member::incarnation).orElse(0L),
-                leftReason.orElse(null),
-                own.map(one -> new GroupEvent.MemberEntry(
-                                one.eligibility().drained(), !one.eligibility().unready(), one.leadOrder()))
-                        .orElse(null),
-                own.filter(one -> one.spec().metadata().containsKey(PodRun.METADATA))
-                        .isPresent());
-    }
-
-    private boolean isMember(Member member) {
-        return member.incarnation() == incarnation;
+        OwnState own = ownState();
+        isDue = false;
+        told = urgent(own);
+        arrive(() -> agent.calls.onReceived(this, own));
     }
 
     private void arrive(Runnable arrival) {
@@ -246,8 +158,7 @@ final class ViewStream {
     void silence() {
         if (!silent) {
             silent = true;
-            long timeoutNanos = isOwn ? OwnState.SILENCE_LIMIT_NANOS : SILENCE_NANOS;
-            world.timer(agent, world.now() + timeoutNanos, () -> agent.calls.onStreamBroken(this));
+            world.timer(agent, world.now() + OwnState.SILENCE_LIMIT_NANOS, () -> agent.calls.onStreamBroken(this));
         }
     }
 

@@ -4,6 +4,7 @@ import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
 import static io.groupmembership.membership.state.TestCluster.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.FormatLevel;
@@ -92,52 +93,37 @@ class FormatLevelTest {
                 .isEqualTo(FormatLevel.LEVEL_3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"01, 2", "010702, 7", "01080000, 8", "01090000, 8"})
+    void thePositionOfAnOldNodeTellsItsLevel(String rest, int level) {
+        assertThat(LogPosition.levelOfOldNode(HexFormat.of().parseHex(POSITION + rest))).isEqualTo(level);
+    }
+
     @Test
-    void thePositionOfAnOlderNodeTellsItsLevel() {
-        assertThat(formatsIn(POSITION)).isEqualTo(FormatSupport.upTo(FormatLevel.LEVEL_1));
-        assertThat(formatsIn(POSITION + "00")).isEqualTo(FormatSupport.upTo(FormatLevel.LEVEL_1));
-        assertThat(formatsIn(POSITION + "01")).isEqualTo(FormatSupport.upTo(FormatLevel.LEVEL_2));
-        assertThat(formatsIn(POSITION + "01" + "07" + "02")).isEqualTo(new FormatSupport(7, OptionalInt.of(2)));
+    void aPositionWithoutAReleaseComesFromTheLastOneThatNamedNone() {
+        assertThat(formatsIn(POSITION + "01" + "09" + "02" + "00" + "00".repeat(18)))
+                .isEqualTo(new FormatSupport(9, OptionalInt.of(2), false, Optional.of("0.6.0")));
     }
 
     @Test
     void thePositionOfALaterNodeMayHaveHigherLevelsAndMoreFields() {
-        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(17) + "abcdef");
+        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(17) + "7f" + "0139" + "abcdef");
 
-        assertThat(later).isEqualTo(new FormatSupport(99, OptionalInt.of(98)));
+        assertThat(later).isEqualTo(new FormatSupport(99, OptionalInt.of(98), false, Optional.of("9")));
         assertThat(later.allows(FormatLevel.LATEST)).isTrue();
     }
 
     @Test
-    void aNodeThatReadsOnlyTheBooleanRespectsAHold() {
-        assertThat(position(OptionalInt.empty())).isEqualTo(POSITION + "01" + "03" + "00" + "00");
-        assertThat(position(OptionalInt.of(2))).isEqualTo(POSITION + "01" + "03" + "02" + "00");
-        assertThat(position(OptionalInt.of(1))).isEqualTo(POSITION + "00" + "03" + "01" + "00");
-    }
-
-    @Test
-    void aHeldNodeKnowsMoreThanItAllows() {
+    void aHeldNodeKnowsMoreThanItAllowsAndAHoldBelowTheFloorCountsAsTheFloor() {
         FormatSupport held = FormatSupport.ofThisRelease(OptionalInt.of(2));
 
         assertThat(Arrays.stream(FormatLevel.values())).allMatch(held::knows);
         assertThat(Arrays.stream(FormatLevel.values()).filter(held::allows))
-                .containsExactly(FormatLevel.LEVEL_1, FormatLevel.LEVEL_2);
+                .last()
+                .isEqualTo(FormatLevel.FLOOR);
     }
 
     private static FormatSupport formatsIn(String hex) {
         return LogPosition.decode(HexFormat.of().parseHex(hex)).formats();
-    }
-
-    private static String position(OptionalInt heldAt) {
-        return HexFormat.of()
-                .formatHex(new LogPosition(
-                                List.of(),
-                                4,
-                                17,
-                                new FormatSupport(3, heldAt),
-                                Optional.empty(),
-                                false,
-                                LogPosition.Condition.BUSY)
-                        .encode());
     }
 }

@@ -3,6 +3,7 @@ package io.groupmembership.membership.state;
 import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.FormatLevel;
@@ -64,7 +65,7 @@ class KeptMembersTest {
     @Test
     void aKeptMemberThatCrashedIsRemovedAndComesBackUnchanged() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         assertThat(standing()).isEqualTo(Status.PRESENT);
 
         crash();
@@ -81,18 +82,18 @@ class KeptMembersTest {
         cluster.apply(new Command.KvPut("default/colour", new byte[] {1}, new KvCondition.Always()));
         join(spec);
 
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         assertThat(cluster.state().keyCount()).isOne();
 
-        cluster.apply(KeptMembers.forget(PAYMENTS, "a"));
+        cluster.apply(new Command.KvDelete(KeptMemberTable.key(PAYMENTS, "a"), new KvCondition.Always()));
         assertThat(cluster.state().keyCount()).isOne();
     }
 
     @Test
     void aMemberThatLeavesIsNoLongerKept() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
 
         cluster.apply(new Command.Leave(PAYMENTS, "a", OptionalLong.empty()));
 
@@ -102,7 +103,7 @@ class KeptMembersTest {
     @Test
     void aMemberIsNoLongerKeptOnceAnotherTakesItsId() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
 
         join(spec("a", "10.0.0.2:80"));
 
@@ -111,10 +112,10 @@ class KeptMembersTest {
 
     @Test
     void aForgottenMemberIsNoLongerListed() {
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         assertThat(KeptMembers.isKept(cluster.state(), PAYMENTS, "a")).isTrue();
 
-        cluster.apply(KeptMembers.forget(PAYMENTS, "a"));
+        cluster.apply(new Command.KvDelete(KeptMemberTable.key(PAYMENTS, "a"), new KvCondition.Always()));
 
         assertThat(KeptMembers.isKept(cluster.state(), PAYMENTS, "a")).isFalse();
         assertThat(KeptMembers.list(cluster.state(), "", 10)).isEmpty();
@@ -123,7 +124,7 @@ class KeptMembersTest {
     @Test
     void aListingContinuesAfterTheGivenKey() {
         for (String id : List.of("a", "b", "c")) {
-            cluster.apply(KeptMembers.keep(PAYMENTS, spec(id, "h:1")));
+            cluster.apply(keepInOldForm(PAYMENTS, spec(id, "h:1")));
         }
 
         List<KeptMember> first = KeptMembers.list(cluster.state(), "", 2);
@@ -136,7 +137,7 @@ class KeptMembersTest {
 
     @Test
     void noClientCanNameTheKeys() {
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
 
         String namespace = kept().key().split("/", 2)[0];
 
@@ -210,7 +211,7 @@ class KeptMembersTest {
     @Test
     void anEntryOfAnOlderReleaseSurvivesARestoreAndStaysReadableForIt() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         change();
         TestCluster restored = restored();
 
@@ -223,7 +224,7 @@ class KeptMembersTest {
     @Test
     void anEntryOfAnOlderReleaseSurvivesARecovery() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         cluster.apply(new Command.Recover(1, 0, false));
 
         assertThat(rejoin(cluster).spec()).isEqualTo(spec);
@@ -233,7 +234,7 @@ class KeptMembersTest {
     @Test
     void belowTheLevelNoRuleTouchesAnEntry() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         KeptMember before = kept();
 
         change();
@@ -257,7 +258,7 @@ class KeptMembersTest {
     @ValueSource(booleans = {false, true})
     void aLateRejoinReplacesNobody(boolean olderForm) {
         join(spec);
-        cluster.apply(olderForm ? KeptMembers.keep(PAYMENTS, spec) : keeping(spec));
+        cluster.apply(olderForm ? keepInOldForm(PAYMENTS, spec) : keeping(spec));
         crash();
         Command late = KeptMembers.rejoin(cluster.state(), kept()).orElseThrow();
 
@@ -283,7 +284,7 @@ class KeptMembersTest {
     @Test
     void aLateCleanUpSparesTheEntryOfALaterJoin() {
         join(spec);
-        cluster.apply(KeptMembers.keep(PAYMENTS, spec));
+        cluster.apply(keepInOldForm(PAYMENTS, spec));
         cluster.apply(TestCluster.leave(PAYMENTS, "a"));
         Command late = KeptMembers.forget(kept());
 
@@ -305,5 +306,10 @@ class KeptMembersTest {
                 .isEqualTo(
                         new Result.Joins(List.of(new Result.Refused(Result.Refusal.STORE_FULL, Limits.STORE_BYTES))));
         assertThat(cluster.state().view(PAYMENTS)).isEmpty();
+    }
+
+    /** As logs below format level 4 have it. */
+    private static Command keepInOldForm(GroupKey group, MemberSpec spec) {
+        return new Command.KvPut(KeptMemberTable.key(group, spec.memberId()), spec.packed(), new KvCondition.Always());
     }
 }

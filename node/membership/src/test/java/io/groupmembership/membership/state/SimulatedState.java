@@ -1,5 +1,6 @@
 package io.groupmembership.membership.state;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
@@ -184,8 +185,11 @@ public final class SimulatedState {
         }
     }
 
+    /** Returns a state at the lowest level at which nodes serve clients. */
     public static MembershipState create(UUID clusterId, Mutation mutation) {
-        return new MembershipState(clusterId, rules(mutation));
+        MembershipState state = new MembershipState(clusterId, rules(mutation));
+        state.raiseLevel(FormatLevel.FLOOR);
+        return state;
     }
 
     public static byte[] snapshot(MembershipState state) {

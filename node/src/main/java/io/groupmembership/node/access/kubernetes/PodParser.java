@@ -44,7 +44,6 @@ final class PodParser {
                 metadata.path("uid").asText(),
                 text(metadata.path("labels"), PodRun.GROUP_LABEL),
                 injected,
-                injected && startsAsMember(sidecar, named(status.path("initContainerStatuses"), SIDECAR)),
                 metadata.hasNonNull("deletionTimestamp")
                         ? OptionalLong.of(
                                 time(metadata.path("deletionTimestamp")).getEpochSecond() - now.getEpochSecond())
@@ -83,16 +82,6 @@ final class PodParser {
                 });
         RestartPolicy min = spec.findValue("restartPolicyRules") == null ? RestartPolicy.NEVER : RestartPolicy.BY_RULES;
         return policies.reduce(min, BinaryOperator.maxBy(Comparator.naturalOrder()));
-    }
-
-    /** Whether the application is still waiting for the sidecar's startup probe to pass. */
-    private static boolean startsAsMember(JsonNode sidecar, JsonNode status) {
-        return sidecar.path("startupProbe")
-                        .path("httpGet")
-                        .path("path")
-                        .asText()
-                        .equals("/readyz")
-                && !status.path("started").asBoolean(false);
     }
 
     private static ObservedPod.Container container(String name, JsonNode status) {

@@ -126,7 +126,7 @@ public class GroupResource {
             description =
                     "Deletes the group and its policy, unless it has members, or waits for members that joined with"
                             + " `keep`. Its removals stay on record. If it is created again, its view numbers and incarnations"
-                            + " continue above the earlier ones. Needs format level 4, which all nodes must know and allow.")
+                            + " continue above the earlier ones.")
     @APIResponse(responseCode = "204", description = "The group no longer exists")
     @APIResponse(responseCode = "404", ref = "NotFound")
     @APIResponse(responseCode = "409", ref = "Conflict")
@@ -287,7 +287,7 @@ public class GroupResource {
             summary = "Set the policy of a group",
             description = "Replaces the whole policy. Absent fields get their defaults. `intervalMillis` is 100 to"
                     + " 60,000, `misses` 1 to 10, `maxMembers` 1 to 1,000,000. If the lease is too short to"
-                    + " outlast the death of a monitor, three nodes monitor each member. That needs format level 6.")
+                    + " outlast the death of a monitor, three nodes monitor each member.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = Policy.class)))
     @APIResponse(
             responseCode = "200",

@@ -1,6 +1,6 @@
 package io.groupmembership.node.api.groups;
 
-import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.node.http.request.QueryParameters;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.MemberChangeType;
@@ -62,13 +62,18 @@ public class LeadersResource {
     @Operation(
             operationId = "getLeaders",
             summary = "Who led a group, when, and why that ended",
-            description = "The newest first. From format level 8 on, the cluster keeps up to 1,000 terms of a group,"
+            description = "The newest first. The cluster keeps up to 1,000 terms of a group,"
                     + " and 20,000 of all groups.")
     @Parameter(
             name = "at",
             in = ParameterIn.QUERY,
             description = "Only the term at this time, RFC 3339; none if nobody led then, or the record begins later",
             schema = @Schema(type = SchemaType.STRING, format = "date-time"))
+    @Parameter(
+            name = "brief",
+            in = ParameterIn.QUERY,
+            description = "Leave out the details of removals. The right to read the group is then enough",
+            schema = @Schema(type = SchemaType.BOOLEAN))
     @APIResponse(
             responseCode = "200",
             description = "The terms",
@@ -80,8 +85,9 @@ public class LeadersResource {
             @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
         Optional<Long> at = RemovalsResource.millis(http, "at");
+        boolean brief = QueryParameters.isTrue(http, "brief");
         return LargeResponses.of(
-                http, reads.read(http, state -> leaders(state, group, at)).thenCompose(found -> {
+                http, reads.read(http, state -> leaders(state, group, at, brief)).thenCompose(found -> {
                     Leaders leaders = found.orElseThrow(() -> GroupResource.unknown(group));
                     return bodies.unshared(
                             leaders.terms().size(),
@@ -98,7 +104,7 @@ public class LeadersResource {
             description = "The member becomes next in line, and the leader is asked to hand over. It keeps the lead"
                     + " until its application has stopped leading. Nobody loses traffic or shards. Naming the leader"
                     + " withdraws a request that its agent has not seen. A member that is silent, stopping or disconnected"
-                    + " is refused. Needs format level 8.")
+                    + " is refused.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = LeadRequest.class)))
     @APIResponse(
             responseCode = "200",
@@ -113,18 +119,20 @@ public class LeadersResource {
         return moves.move(http, ResourceNames.group(namespace, groupName));
     }
 
-    private static Optional<Leaders> leaders(MembershipState state, GroupKey group, Optional<Long> at) {
+    private static Optional<Leaders> leaders(MembershipState state, GroupKey group, Optional<Long> at, boolean brief) {
         if (state.changedAtMillis(group).isEmpty()) {
             return Optional.empty();
         }
         Map<Long, RemovalRecord> removals = new HashMap<>();
+        if (!brief) {
         state.removals(Optional.of(group), Long.MIN_VALUE)
                 .forEach(removal -> removals.put(removal.incarnation(), removal));
+        }
         List<Leaders.Term> terms = state.terms(group).reversed().stream()
                 .filter(term -> at.map(term::includes).orElse(true))
                 .map(term -> term(term, Optional.ofNullable(removals.get(term.incarnation()))))
                 .toList();
-        return Optional.of(new Leaders(state.level().includes(FormatLevel.LEVEL_8), terms));
+        return Optional.of(new Leaders(true, terms));
     }
 
     private static Leaders.Term term(LeaderTerm term, Optional<RemovalRecord> removal) {

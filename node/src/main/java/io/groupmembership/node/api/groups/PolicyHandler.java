@@ -2,7 +2,6 @@ package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.GroupView;
@@ -68,12 +67,7 @@ class PolicyHandler {
         if (refusal.isPresent()) {
             return putWithOneSeat(key, group, policy, aboveLimit(refusal));
         }
-        return put(key, group, policy, null)
-                .exceptionallyCompose(StateWriter.ifLevelIsTooLow(() -> putWithOneSeat(
-                        key,
-                        group,
-                        policy,
-                        "three seats need format level " + FormatLevel.LEVEL_6.number() + " on all nodes")));
+        return put(key, group, policy, null);
     }
 
     private CompletableFuture<Policy> putWithOneSeat(

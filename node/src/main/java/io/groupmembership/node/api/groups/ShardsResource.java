@@ -1,7 +1,6 @@
 package io.groupmembership.node.api.groups;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ShardMap;
 import io.groupmembership.membership.ShardSummary;
@@ -116,7 +115,7 @@ public class ShardsResource {
             operationId = "putShards",
             summary = "Set the number of shards",
             description = "Another count maps keys to other shards, so it applies only after all owners have released"
-                    + " theirs. The count 0 ends sharding. Needs format level 7.")
+                    + " theirs. The count 0 ends sharding.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = ShardSettings.class)))
     @APIResponse(
             responseCode = "200",
@@ -147,7 +146,7 @@ public class ShardsResource {
             operationId = "reportShards",
             summary = "Ask for shards, or release some",
             description = "For agents. A release lets the next owner start at once, so send it only after all work on"
-                    + " the shard has stopped. Needs format level 7.")
+                    + " the shard has stopped.")
     @Parameter(
             name = "incarnation",
             in = ParameterIn.QUERY,
@@ -170,9 +169,7 @@ public class ShardsResource {
                 upTo("capacity", report.capacity(), Limits.SHARDS),
                 grants(Objects.requireNonNullElse(report.released(), List.of())),
                 Optional.ofNullable(report.failures())
-                        .map(ShardsResource::failures)
-                        // recording failures must not raise the format level
-                        .filter(_ -> writes.level().includes(FormatLevel.LEVEL_8)));
+                        .map(ShardsResource::failures));
         return (HeartbeatKeyAccess.isByHeartbeatKey(http)
                         ? restrictToReleases(http, requested)
                         : CompletableFuture.completedFuture(requested))

@@ -28,9 +28,9 @@ public class FencedWritesResource {
     public static final String IF_LEADER = "/if-leader/{token}/kv" + KeyValueResource.KEY;
     private static final String IF_OWNER = "/if-owner/{shard}/{token}/kv" + KeyValueResource.KEY;
     private static final String ONLY_IF_LEADER =
-            " only if this fencing token leads the group when the write is applied. Needs format level 5.";
+            " only if this fencing token leads the group when the write is applied.";
     private static final String ONLY_IF_OWNER =
-            " only if this fencing token owns the shard when the write is applied. Needs format level 7.";
+            " only if this fencing token owns the shard when the write is applied.";
 
     private final KeyWriteHandler writes;
 

@@ -2,11 +2,9 @@ package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.CommandRequest.IdempotencyKey;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.api.state.RequestDigest;
 import io.groupmembership.node.api.state.StateWriter;
@@ -118,11 +116,10 @@ class JoinHandler {
                 .thenCompose(bound -> new JoinProposer(replica, writes, request, key, bound).commit());
     }
 
-    /** Whether a flag in a header applies. Agents send these by default, so they must never raise the format level. */
-    private boolean hasAgentFlag(RoutingContext http, String header, ValidatedJoin request) {
+    /** Whether a flag in a header applies. */
+    private static boolean hasAgentFlag(RoutingContext http, String header, ValidatedJoin request) {
         return "true".equals(http.request().getHeader(header))
-                && request.joiners().stream().allMatch(joiner -> joiner.spec().hasAgent())
-                && replica.read(MembershipState::level).includes(FormatLevel.LEVEL_8);
+                && request.joiners().stream().allMatch(joiner -> joiner.spec().hasAgent());
     }
 
     /**

@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes one admitted join request to the log, where {@code MemberRules} decides it.
- * {@link LegacyJoinFallbacks} takes over
- * if the cluster's format level is too low for a command.
  *
  * @param bound the request's joiners, with each pod bound to the current run of its application
  */
@@ -40,7 +38,7 @@ record JoinProposer(
                         joiner.replaces(),
                         request.kept().contains(joiner.spec().memberId())))
                 .toList();
-        return fallbacks().orKeepSeparately(propose(keeping), this::amendOrJoin);
+        return propose(keeping);
     }
 
     /**
@@ -50,12 +48,11 @@ record JoinProposer(
     private CompletableFuture<Result.Joins> amendOrJoin() {
         Optional<Command> amend = bound.size() == 1 ? amendment(request.group(), bound.getFirst()) : Optional.empty();
         if (amend.isEmpty()) {
-            return join();
+            return propose(bound);
         }
-        CompletableFuture<Result.Joins> amended = writes.propose(new CommandRequest(key, amend.get()))
+        return writes.propose(new CommandRequest(key, amend.get()))
                 .thenCompose(result ->
-                        result instanceof Result.Refused ? join() : CompletableFuture.completedFuture(asJoins(result)));
-        return fallbacks().orReplaceMember(amended, this::join);
+                        result instanceof Result.Refused ? propose(bound) : CompletableFuture.completedFuture(asJoins(result)));
     }
 
     private Optional<Command> amendment(GroupKey group, Joiner joiner) {
@@ -71,10 +68,6 @@ record JoinProposer(
                         spec.memberId(),
                         OptionalLong.of(member.incarnation()),
                         List.of(new Amendment.Described(spec.metadata()))));
-    }
-
-    private CompletableFuture<Result.Joins> join() {
-        return fallbacks().orLeadAtOnce(propose(bound), bound, this::propose);
     }
 
     /**
@@ -108,9 +101,5 @@ record JoinProposer(
             return new Result.Joins(List.of(new Result.Joined(
                     false, amended.incarnation(), amended.view(), monitor, policy.intervalMillis(), policy.misses())));
         });
-    }
-
-    private LegacyJoinFallbacks fallbacks() {
-        return new LegacyJoinFallbacks(replica, writes, request, key);
     }
 }

@@ -1,14 +1,10 @@
 package io.groupmembership.node.api.members;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.Evidence;
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaseReleaseRule;
 import io.groupmembership.membership.Result;
-import io.groupmembership.membership.Result.Refusal;
-import io.groupmembership.membership.state.KeptMembers;
 import io.groupmembership.node.api.state.Refusals;
 import io.groupmembership.node.api.state.StateWriter;
 import io.groupmembership.node.http.problem.Problems;
@@ -16,7 +12,6 @@ import io.groupmembership.node.http.request.IncarnationParameters;
 import io.groupmembership.node.http.request.InstanceIds;
 import io.groupmembership.node.http.request.QueryParameters;
 import io.groupmembership.node.plans.FailoverRunner;
-import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.CommandResult;
 import io.groupmembership.protocol.api.LeaveResponse;
 import io.groupmembership.protocol.api.PendingResponse;
@@ -38,21 +33,18 @@ class LeaveHandler {
 
     private final StateWriter writes;
     private final LeaveDecider decider;
-    private final Replica replica;
     private final EvidenceRemovals removals;
     private final FailoverRunner failover;
 
     LeaveHandler(
             StateWriter writes,
             LeaveDecider decider,
-            Replica replica,
             EvidenceRemovals removals,
             FailoverRunner failover) {
         this.failover = failover;
         this.removals = removals;
         this.writes = writes;
         this.decider = decider;
-        this.replica = replica;
     }
 
     /** Applies the request. A problem is either thrown or fails the future. */
@@ -102,13 +94,13 @@ class LeaveHandler {
         } else {
             Command command = instance.<Command>map(one -> new Command.Withdraw(group, memberId, one))
                     .orElseGet(() -> new Command.Leave(group, memberId, OptionalLong.empty()));
-            result = propose.apply(command).thenCompose(left -> forget(group, memberId, left));
+            result = propose.apply(command);
         }
         return result.thenApply(done -> response(group, memberId, done));
     }
 
-    /** Reads how the member's command ended. That is only informational, so it never raises the format level. */
-    private Evidence evidence(RoutingContext http, OptionalLong incarnation) {
+    /** Reads how the member's command ended. */
+    private static Evidence evidence(RoutingContext http, OptionalLong incarnation) {
         if (!QueryParameters.has(http, "exitCode") && !QueryParameters.has(http, "ranMillis")) {
             return Evidence.NONE;
         }
@@ -118,7 +110,7 @@ class LeaveHandler {
         if (incarnation.isEmpty()) {
             throw Problems.invalidParameter("incarnation", "is required with exitCode");
         }
-        return writes.level().includes(FormatLevel.LEVEL_8) ? Evidence.of(command) : Evidence.NONE;
+        return Evidence.of(command);
     }
 
     private static long number(RoutingContext http, String name, long min, long max) {
@@ -142,19 +134,5 @@ class LeaveHandler {
             case Result.Refused refused -> throw Refusals.problem(refused);
             default -> throw new IllegalStateException("unexpected result of a leave: " + result);
         };
-    }
-
-    /**
-     * Stops a kept member from rejoining if it leaves after its removal. From format level 4 on, the leave itself does
-     * that.
-     */
-    private CompletableFuture<Result> forget(GroupKey group, String memberId, Result left) {
-        if (!(left instanceof Result.Refused refused) || refused.reason() != Refusal.NOT_A_MEMBER) {
-            return CompletableFuture.completedFuture(left);
-        }
-        return replica.barrier()
-                .thenCompose(_ -> !writes.level().includes(FormatLevel.LEVEL_4) && writes.isKept(group, memberId)
-                        ? replica.submit(new CommandRequest(Optional.empty(), KeptMembers.forget(group, memberId)))
-                        : CompletableFuture.completedFuture(left));
     }
 }

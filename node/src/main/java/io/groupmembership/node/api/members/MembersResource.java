@@ -148,7 +148,7 @@ public class MembersResource {
             summary = "Add a labelled pod that has no sidecar",
             description = "For the operator. The request has only `memberId` (the pod's name), `address` and `metadata`"
                     + " with `kubernetes.io/pod-uid`. The node confirms them with the API server, and connects to the"
-                    + " address. The pod becomes a member without an agent that never leads. Needs format level 5.")
+                    + " address. The pod becomes a member without an agent that never leads.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = JoinRequest.class)))
     @APIResponse(
             responseCode = "201",
@@ -223,7 +223,7 @@ public class MembersResource {
             name = "exitCode",
             in = ParameterIn.QUERY,
             description = "With `incarnation` and `ranMillis`: how the member's command ended. It is recorded with the"
-                    + " removal from format level 8 on",
+                    + " removal",
             schema = @Schema(type = SchemaType.INTEGER, format = "int32"))
     @Parameter(
             name = "ranMillis",
@@ -289,8 +289,7 @@ public class MembersResource {
                     "With `drained`, the member gets no more work and can't lead. If it leads, it keeps the lead until"
                             + " its agent has told the application and given the lead back. `metadata` replaces the"
                             + " member's metadata; it keeps its incarnation. A member gives up the lead with"
-                            + " `lead` false and its `token`. Changes need format level 2, which all nodes must"
-                            + " know and allow")
+                            + " `lead` false and its `token`")
     @Parameter(
             name = "incarnation",
             in = ParameterIn.QUERY,

@@ -63,7 +63,7 @@ public class LimitsResource {
             operationId = "changeLimits",
             summary = "Change some limits of namespaces",
             description = "Changes the limits that the request names; null removes one. Refused while the limits are"
-                    + " managed. Needs format level 8.")
+                    + " managed.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
     @APIResponse(
             responseCode = "200",
@@ -81,7 +81,7 @@ public class LimitsResource {
             operationId = "putLimits",
             summary = "Replace all limits of namespaces",
             description = "For a program that manages the limits, such as the operator. They can't be changed one by"
-                    + " one until it puts an empty object. Needs format level 8.")
+                    + " one until it puts an empty object.")
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = NamespaceLimits.class)))
     @APIResponse(
             responseCode = "200",

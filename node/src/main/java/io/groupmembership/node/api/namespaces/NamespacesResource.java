@@ -66,8 +66,7 @@ public class NamespacesResource {
             operationId = "deleteNamespace",
             summary = "Delete all groups and keys of a namespace",
             description = "Nothing is deleted while the namespace has members. Its limits and removals stay on record."
-                    + " If its name is used again, tokens, view numbers and versions continue above the earlier ones."
-                    + " Needs format level 8.")
+                    + " If its name is used again, tokens, view numbers and versions continue above the earlier ones.")
     @Parameter(
             name = "evict",
             in = ParameterIn.QUERY,

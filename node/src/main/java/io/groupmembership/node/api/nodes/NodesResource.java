@@ -70,7 +70,7 @@ public class NodesResource {
             operationId = "getNodes",
             summary = "The nodes of the cluster",
             description =
-                    "The cluster's committed state, the leader as the answering node sees it, and the format levels"
+                    "The cluster's committed state, the leader as the answering node sees it, and the release and format levels"
                             + " that each node reports.")
     @APIResponse(
             responseCode = "200",
@@ -125,7 +125,8 @@ public class NodesResource {
                 formats.map(FormatSupport::heldAt)
                         .filter(OptionalInt::isPresent)
                         .map(OptionalInt::getAsInt)
-                        .orElse(null));
+                        .orElse(null),
+                formats.flatMap(FormatSupport::release).orElse(null));
     }
 
     private static String role(String nodeId, RaftStatus status) {

@@ -47,8 +47,7 @@ public final class OpenApiCustomizer implements OASFilter {
                     "The condition of If-Match or If-None-Match is false; the header ETag has the current version"),
             Map.entry(
                     "NotLeader",
-                    "`not-leader`: the token does not lead the group. `older-node`: a node does not know format level 5,"
-                            + " or holds the cluster below it. Nothing was changed"),
+                    "`not-leader`: the token does not lead the group. Nothing was changed"),
             Map.entry("NotOwner", "`not-owner`: the token does not own the shard. Nothing was changed"),
             Map.entry("BodyTooLarge", "The body is larger than 4 MiB, or a value larger than 512 KiB"),
             Map.entry(
@@ -198,7 +197,7 @@ public final class OpenApiCustomizer implements OASFilter {
                 .addTag("watch")
                 .summary("A stream of a member's shards")
                 .description(
-                        "For older agents. Each event has the whole list. It ends the member's earlier stream at this node.")
+                        "Each event has the whole list. It ends the member's earlier stream at this node.")
                 .parameters(path.getPOST().getParameters())
                 .responses(OASFactory.createAPIResponses()
                         .addAPIResponse(

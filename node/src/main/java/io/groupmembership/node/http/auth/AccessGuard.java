@@ -382,8 +382,8 @@ public class AccessGuard {
 
     private static ResourceAttributes attributes(RoutingContext http, Operations.Match match) {
         // HEAD is never a stream
-        boolean watch = http.request().method().equals(HttpMethod.GET) && isTrue(http, "watch");
-        return match.operation().attributes(match.parameters(), watch);
+        boolean isGet = http.request().method().equals(HttpMethod.GET);
+        return match.operation().attributes(match.parameters(), parameter -> isGet && isTrue(http, parameter));
     }
 
     private static boolean isTrue(RoutingContext http, String parameter) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * apply first.
  *
  * <p>One round serves all reads that are waiting when it begins, and {@value #MAX_IN_FLIGHT} rounds run at a time. If a
- * round fails (no leader, an older node, a change of the nodes), its reads wait for a log entry instead, and so do all
+ * round fails (no leader, a slow node, a change of the nodes), its reads wait for a log entry instead, and so do all
  * further reads for a while.
  */
 public final class ReadIndexRounds {

@@ -53,6 +53,9 @@ record NewPeerCheck(RaftNode raft) {
     }
 
     private void check(NewPeer peer) {
+        if (peer.formats().isOld()) {
+            throw new RefusedException(peer.nodeId() + " runs 0.5.0 or earlier: upgrade it first");
+        }
         FormatLevel level = raft.read(MembershipState::level);
         if (!peer.formats().knows(level)) {
             throw new RefusedException(peer.nodeId() + " runs an older release that knows only format level "

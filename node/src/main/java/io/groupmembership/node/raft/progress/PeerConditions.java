@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.progress;
 
+import io.groupmembership.node.raft.OldPeerException;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.LogPosition.Condition;
 import io.groupmembership.node.raft.ratis.ClientReconnector;
@@ -19,7 +20,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Reports this node's condition to its leader, and collects those of its followers for {@link BlockedLeaderDetector}. */
 public final class PeerConditions {
@@ -121,8 +121,8 @@ public final class PeerConditions {
                         // a follower gets no answer either while its large write is still arriving
                         boolean isUploading = position.condition() == Condition.UNANSWERED && isReceiving();
                         arrived.put(peer.getId().toString(), isUploading ? Condition.IDLE : position.condition());
-                    } else if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                        arrived.put(peer.getId().toString(), Condition.BUSY); // the oldest nodes don't know the request
+                    } else if (OldPeerException.formatsOf(failure).isPresent()) {
+                        arrived.put(peer.getId().toString(), Condition.BUSY);
                     }
                 });
     }

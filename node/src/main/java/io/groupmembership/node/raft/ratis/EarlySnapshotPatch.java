@@ -13,8 +13,6 @@ import org.apache.ratis.thirdparty.io.grpc.Context;
  * <p>Ratis 3.3.1 writes {@code raft-meta.conf} with each chunk, and from another thread whenever it applies a
  * configuration. So a node that is still applying earlier entries could overwrite the snapshot's configuration with an
  * older one, and would count the wrong peers after its next restart. If both write at once, the division closes.
- *
- * <p>It must not refuse the chunk at once: a leader up to 0.2.0 would retry without a pause, and run out of memory.
  */
 final class EarlySnapshotPatch {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -38,7 +38,7 @@ public final class InboundReachability {
         streams--;
     }
 
-    /** Records how many other nodes have answered the last poll with a capacity. */
+    /** Records how many other nodes have answered the last poll. */
     public synchronized void setRespondingPeers(int nodes) {
         respondingPeers = nodes;
     }

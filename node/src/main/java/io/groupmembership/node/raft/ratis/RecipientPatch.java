@@ -21,7 +21,6 @@ public final class RecipientPatch implements ServerInterceptor {
     /** Names the recipient of a call whose messages don't. A node that has checked it repeats it in its answer. */
     public static final Metadata.Key<byte[]> HEADER = Metadata.Key.of("recipient-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-    /** The nodes of 0.5.0 refuse with the same words. */
     private static final String REFUSAL = "this node is ";
 
     private final Supplier<RaftServer> server;

@@ -19,8 +19,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails a call if another peer answers than the one that was asked. Ratis 3.3.1 counts such an answer, and older nodes
- * lack all or part of {@link RecipientPatch}.
+ * Fails a call if another peer answers than the one that was asked. Ratis 3.3.1 counts such an answer. This also
+ * notices the refusals of {@link RecipientPatch}, so that the connection can be replaced.
  *
  * <p>Its state is static, because gRPC lets us intercept Ratis's calls only for the whole process.
  */

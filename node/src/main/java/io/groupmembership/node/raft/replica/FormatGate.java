@@ -41,6 +41,10 @@ public record FormatGate(Replica replica, Function<CommandRequest, CompletableFu
             if (isReached(needed)) {
                 return log.apply(request);
             }
+            if (!isReached(FormatLevel.FLOOR)) {
+                // only FormatFloor decides on that raise
+                throw new UnavailableException("the cluster does not have format level " + FormatLevel.FLOOR.number() + " yet", false);
+            }
             return resultIfUnchanged(request)
                     .orElseGet(() -> requireAllowedByAll(needed)
                             // the member may have left while the nodes were asked

@@ -2,8 +2,6 @@ package io.groupmembership.node.raft.replica;
 
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
 
 /** A command needs a format level that a node does not know, holds back, or has not confirmed. Nothing was done. */
 public final class FormatLevelException extends RuntimeException {
@@ -41,11 +39,5 @@ public final class FormatLevelException extends RuntimeException {
     /** Whether the nodes may allow the level after all, once they all answer and none is being added. */
     public boolean isUndecided() {
         return undecided;
-    }
-
-    /** Returns the cause of a failed request, if it is an exception of this class. */
-    public static Optional<FormatLevelException> causeOf(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof FormatLevelException level ? Optional.of(level) : Optional.empty();
     }
 }

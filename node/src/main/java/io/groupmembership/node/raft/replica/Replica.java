@@ -49,7 +49,8 @@ public interface Replica {
     /** Registers a listener before the node starts. */
     void addListener(StateListener listener);
 
-    /** Whether clients are served: not before the cluster has reached its intended size once, nor during a recovery. */
+    /** Whether clients are served: not before the cluster has reached its intended size once, nor during a recovery, nor
+     * while old nodes are in the way. */
     boolean servesClients();
 
     /** Whether this node would still count for the majority if another one became the leader. */

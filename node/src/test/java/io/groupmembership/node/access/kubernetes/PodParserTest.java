@@ -53,7 +53,6 @@ class PodParserTest {
                         "6a0f7f0e",
                         Optional.of("payments"),
                         true,
-                        false,
                         OptionalLong.empty(),
                         RestartPolicy.ALWAYS,
                         List.of(new ObservedPod.Container(
@@ -97,17 +96,6 @@ class PodParserTest {
         ObservedPod.Container app = read(waiting).containers().getFirst();
         assertThat(app.runningId()).isEmpty();
         assertThat(app.waitingReason()).isEqualTo("ErrImagePull");
-    }
-
-    @Test
-    void aPendingReadinessStartupProbeShowsThatTheApplicationAwaitsItsMembership() throws IOException {
-        String older = POD.replace("/healthz", "/readyz");
-
-        assertThat(read(older).startsAsMember()).isFalse();
-        assertThat(read(older.replace("started: true", "started: false")).startsAsMember())
-                .isTrue();
-        assertThat(read(POD.replace("started: true", "started: false")).startsAsMember())
-                .isFalse();
     }
 
     @Test

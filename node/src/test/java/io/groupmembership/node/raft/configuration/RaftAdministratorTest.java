@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.OptionalInt;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
@@ -133,17 +134,15 @@ class RaftAdministratorTest {
     }
 
     @Test
-    void aPeerThatDoesNotKnowTheFormatLevelIsRefused() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 1).startAll();
-                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
+    void aPeerOfAnOldReleaseIsRefusedAlthoughItKnowsTheLevel() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1).foundAtFloor().startAll();
+                StuckPeer older = new StuckPeer(FormatSupport.ofOldRelease(8))) {
             RaftNode leader = cluster.node(cluster.leader());
 
             assertThatThrownBy(() -> get(add(leader, older)))
                     .cause()
                     .isInstanceOf(RefusedException.class)
-                    .hasMessageContainingAll(
-                            "node-9 runs an older release that knows only format level 2",
-                            "the cluster is at level " + FormatLevel.LATEST.number());
+                    .hasMessageContaining("node-9 runs 0.5.0 or earlier");
             assertThat(leader.status().state().peers()).hasSize(1);
         }
     }
@@ -151,41 +150,22 @@ class RaftAdministratorTest {
     @Test
     void noNodeRaisesTheLevelAboveThatOfAPeerThatIsBeingAdded() throws Exception {
         try (TestCluster cluster =
-                        new TestCluster(directory, 2).foundAtFirstLevel().startAll();
-                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
+                        new TestCluster(directory, 2).foundAtFloor().startAll();
+                StuckPeer older = new StuckPeer(FormatSupport.ofThisRelease(OptionalInt.of(8)))) {
             RaftNode leader = cluster.node(cluster.leader());
             RaftNode follower = cluster.node(cluster.follower());
 
             CompletableFuture<RaftState> adding = add(leader, older);
             await().atMost(TestCluster.TIMEOUT).until(() -> addsPeer(follower));
 
-            assertThatThrownBy(() -> get(raise(follower, FormatLevel.LEVEL_3)))
+            assertThatThrownBy(() -> get(raise(follower, FormatLevel.LEVEL_9)))
                     .cause()
                     .isInstanceOfSatisfying(
                             FormatLevelException.class,
                             refusal -> assertThat(refusal.isUndecided()).isTrue())
                     .hasMessageContaining("the nodes are being changed");
-            get(raise(follower, FormatLevel.LEVEL_2));
+            get(raise(follower, FormatLevel.LEVEL_8));
             assertThat(adding).isNotDone();
-        }
-    }
-
-    @Test
-    void aRiseThatWasAllowedBeforeAnOlderPeerCameRefusesThatPeer() throws Exception {
-        // The refusal comes after two request timeouts.
-        try (TestCluster cluster = new TestCluster(directory, 1, TestCluster.SHORT_ELECTION_TIMEOUT)
-                        .foundAtFirstLevel()
-                        .startAll();
-                StuckPeer older = new StuckPeer(FormatSupport.upTo(FormatLevel.LEVEL_2))) {
-            RaftNode leader = cluster.node(cluster.leader());
-            CompletableFuture<RaftState> adding = add(leader, older);
-            await().atMost(TestCluster.TIMEOUT).until(() -> addsPeer(leader));
-
-            // past the gate, like a command that is on its way
-            get(leader.submitInTerm(leader.status().state().term(), FormatLevel.LEVEL_3.raisingCommand()));
-
-            assertThatThrownBy(() -> get(adding)).hasMessageContaining("the cluster is at level 3");
-            get(raise(leader, FormatLevel.LATEST));
         }
     }
 
@@ -208,7 +188,7 @@ class RaftAdministratorTest {
     @Test
     void aSecondChangeWhileAJoinerCatchesUpIsRefusedAndNothingIsDone() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1).startAll();
-                StuckPeer stuck = new StuckPeer(FormatSupport.upTo(FormatLevel.LATEST))) {
+                StuckPeer stuck = new StuckPeer(FormatSupport.ofThisRelease(OptionalInt.empty()))) {
             RaftNode leader = cluster.node(cluster.leader());
             List<RaftState.Peer> one = leader.status().state().peers();
             List<RaftState.Peer> two = List.of(one.getFirst(), stuck.peer());

@@ -1,5 +1,13 @@
 package io.groupmembership.node.raft.configuration;
 
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import io.groupmembership.node.raft.ratis.RecipientPatch;
+import java.util.Set;
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.raft.ratis.LogPositionService;
@@ -8,7 +16,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -27,7 +34,7 @@ public final class StuckPeer implements AutoCloseable {
                         0,
                         LogPosition.NOT_LEADING,
                         formats,
-                        Optional.empty(),
+                        new StateSize(Long.MAX_VALUE, Long.MAX_VALUE),
                         false,
                         LogPosition.Condition.BUSY)
                 .encode();
@@ -37,6 +44,7 @@ public final class StuckPeer implements AutoCloseable {
                                 LogPositionService.POSITIONS,
                                 ServerCalls.asyncBidiStreamingCall(answers -> new Responder(position, answers)))
                         .build())
+                .intercept(new RecipientConfirmation(!formats.isOld()))
                 .build()
                 .start();
     }
@@ -49,6 +57,21 @@ public final class StuckPeer implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
+    }
+
+    /** Repeats the recipient of a call in its answer, as nodes do from 0.6.0 on. */
+    public record RecipientConfirmation(boolean isOn) implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            ServerCall<Q, A> confirming = new SimpleForwardingServerCall<>(call) {
+                @Override
+                public void sendHeaders(Metadata answer) {
+                    answer.merge(headers, Set.of(RecipientPatch.HEADER));
+                    super.sendHeaders(answer);
+                }
+            };
+            return next.startCall(isOn ? confirming : call, headers);
+        }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.membership.Command;
-import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
@@ -59,8 +58,9 @@ class FormatGateTest {
                 .incarnation();
     }
 
-    private static Command amend(String memberId, Amendment amendment) {
-        return new Command.Amend(GROUP, memberId, OptionalLong.empty(), List.of(amendment));
+    /** Needs format level 9. */
+    private static Command checkedJoin(long instance) {
+        return join(agent(instance).standingBy().withStandbyCheck());
     }
 
     private static FormatLevel level(RaftNode node) throws Exception {
@@ -69,74 +69,71 @@ class FormatGateTest {
     }
 
     /** A node that has just started may count as silent for a moment. */
-    private static void awaitAmended(RaftNode node, Command command) {
+    private static void awaitJoined(RaftNode node, Command command) {
         Awaitility.await()
                 .atMost(TestCluster.TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> submit(node, command) instanceof Result.Amended);
+                .until(() -> submit(node, command) instanceof Result.Joins);
     }
 
     @Test
     void requestsThatAreRefusedOrChangeNothingLeaveTheLevelAlone() throws Exception {
         try (TestCluster cluster =
-                new TestCluster(directory, 3).foundAtFirstLevel().startAll()) {
+                new TestCluster(directory, 3).foundAtFloor().startAll()) {
             long a = joinA(cluster.node(cluster.leader()));
             RaftNode node = cluster.node(cluster.follower());
 
-            assertThat(submit(node, amend("typo", new Amendment.Drained(true))))
-                    .isEqualTo(new Result.Refused(Result.Refusal.NOT_A_MEMBER, 0));
-            assertThat(submit(node, amend("a", new Amendment.Drained(false)))).isInstanceOf(Result.Amended.class);
-            assertThat(submit(node, amend("a", new Amendment.GivesUp(a + 1)))).isInstanceOf(Result.Amended.class);
-            assertThat(submit(node, join(agent(2).leadingWhenReady())))
+            assertThat(submit(node, checkedJoin(2)))
                     .isEqualTo(new Result.Joins(List.of(new Result.Refused(Result.Refusal.OTHER_INSTANCE, a))));
-            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_1);
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_8);
 
-            awaitAmended(node, amend("a", new Amendment.Drained(true)));
-            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_2);
+            submit(node, new Command.Leave(GROUP, "a", OptionalLong.of(a)));
+            awaitJoined(node, checkedJoin(2));
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_9);
         }
     }
 
     @Test
     void oneNodeHoldsTheClusterUntilItRestartsWithoutTheSetting() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).foundAtFirstLevel()) {
+        try (TestCluster cluster = new TestCluster(directory, 3).foundAtFloor()) {
             RaftNode node = cluster.start("node-1");
             cluster.start("node-2");
             RaftNode held = cluster.start("node-3", OptionalInt.of(2));
             cluster.leader();
-            Command giveUp = amend("a", new Amendment.GivesUp(joinA(node)));
-            awaitAmended(node, amend("a", new Amendment.Drained(true)));
+            Command checked = checkedJoin(1);
+            Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> node.isReady() && held.isReady());
 
             for (RaftNode asked : List.of(node, held)) {
-                assertThatThrownBy(() -> submit(asked, giveUp))
+                assertThatThrownBy(() -> submit(asked, checked))
                         .hasCauseInstanceOf(FormatLevelException.class)
                         .hasMessageContainingAll(
-                                "needs format level 3", "node-3 holds the cluster at level 2", "gm.max-format-level");
+                                "needs format level 9", "node-3 holds the cluster at level 8", "gm.max-format-level");
             }
 
             cluster.stop("node-3");
             cluster.leader();
-            assertThatThrownBy(() -> submit(node, giveUp)).hasMessageContaining("node-3 does not answer");
-            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_2);
+            assertThatThrownBy(() -> submit(node, checked)).hasMessageContaining("node-3 does not answer");
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_8);
 
             cluster.start("node-3");
-            awaitAmended(node, giveUp);
-            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_3);
+            awaitJoined(node, checked);
+            assertThat(level(node)).isEqualTo(FormatLevel.LEVEL_9);
         }
     }
 
     @Test
     void aHoldBelowTheLevelNeitherLowersItNorStopsTheNode() throws Exception {
         try (TestCluster cluster =
-                new TestCluster(directory, 1).foundAtFirstLevel().startAll()) {
+                new TestCluster(directory, 1).foundAtFloor().startAll()) {
             RaftNode before = cluster.node(cluster.leader());
-            submit(before, amend("a", new Amendment.GivesUp(joinA(before))));
+            submit(before, checkedJoin(1));
             cluster.stop("node-1");
 
             RaftNode held = cluster.start("node-1", OptionalInt.of(1));
             cluster.leader();
 
-            assertThat(submit(held, amend("a", new Amendment.Drained(true)))).isInstanceOf(Result.Amended.class);
-            assertThat(level(held)).isEqualTo(FormatLevel.LEVEL_3);
+            assertThat(submit(held, checkedJoin(1))).isInstanceOf(Result.Joins.class);
+            assertThat(level(held)).isEqualTo(FormatLevel.LEVEL_9);
             assertThat(cluster.exits()).isEmpty();
         }
     }

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * before it applies. "The configuration" is the Raft configuration, read through the leader.
  *
  * <p>The configuration changes by one peer at a time, so that the majorities before and after share a node. The nodes
- * enforce this too, but older ones do not.
+ * enforce this too.
  *
  * <p>The invariant: no step leaves the configuration without a majority of active peers, or restarts a node that the
  * majority needs. The nodes check this again, and refuse unsafe changes from any caller.
@@ -77,7 +77,6 @@ public final class ClusterPlan {
                         plan::awaitConfigurationChange,
                         plan::correctAwaitedPeers,
                         plan::removeWipedPeer,
-                        plan::replaceLegacyLeader,
                         plan::raiseReplicas,
                         plan::addPeer,
                         plan::resetRemovedPeer,
@@ -408,33 +407,6 @@ public final class ClusterPlan {
             }
         }
         return Optional.empty();
-    }
-
-    /**
-     * If the leader can't send large snapshots and its pod is outdated, moves leadership to a node that can. Such a
-     * leader may run out of heap when a node that is added or restarted needs its snapshot. If there is no such node
-     * yet and the cluster is to grow, first restarts a follower, unless the majority needs it.
-     */
-    private Optional<ClusterStep> replaceLegacyLeader() {
-        String leader = leaderState().nodeId();
-        if (observed.node(leader)
-                .filter(node -> node.outdated() && !node.sendsLargeSnapshots())
-                .isEmpty()) {
-            return Optional.empty();
-        }
-        return observed.nodes().stream()
-                .filter(node -> node.sendsLargeSnapshots()
-                        && node.ordinal() < observed.desired().replicas()
-                        && observed.isVoter(node))
-                .filter(node -> node.ready() && node.isActive() && !node.terminating())
-                .filter(node -> !leaderState().silentPeers().contains(node.peerId()))
-                .findFirst()
-                .<ClusterStep>map(node -> new MoveLeadership(leader, node.nodeId()))
-                .or(() -> observed.configuration().size() > 2
-                                && observed.desired().replicas()
-                                        > observed.configuration().size()
-                        ? restartOutdatedPod()
-                        : Optional.empty());
     }
 
     /**

@@ -75,11 +75,6 @@ public record NodeObservation(
         return state.map(raft -> raft.peerId().equals(peerId)).orElse(false);
     }
 
-    /** Nodes of 0.2.0 and older can't send a snapshot above 16 MiB, and report no limits. */
-    boolean sendsLargeSnapshots() {
-        return state.map(RaftState::limits).isPresent();
-    }
-
     /** Returns the node's peer id, and throws if the node did not answer. */
     String peerId() {
         return state.map(RaftState::peerId).orElseThrow();

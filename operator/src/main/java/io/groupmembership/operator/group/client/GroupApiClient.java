@@ -78,7 +78,7 @@ public final class GroupApiClient {
                                 owner -> owner.shards().size())));
     }
 
-    /** Whether the group has shards; false if the node is too old to support them. */
+    /** Whether the group has shards. */
     public boolean hasShards(GroupKey group) throws InterruptedException, IOException {
         return node.send(summary(group), response -> switch (response.status()) {
             case 200 -> JSON.readValue(response.body(), ShardTable.class).count() > 0;
@@ -103,8 +103,7 @@ public final class GroupApiClient {
         if (answer.status() == 200) {
             return Optional.empty();
         }
-        boolean isTooOld = answer.status() == 405 || answer.code().equals("not-found");
-        return Optional.of(isTooOld ? "a node is too old for that" : detail(answer));
+        return Optional.of(detail(answer));
     }
 
     private io.groupmembership.client.http.Answer send(Request request) throws InterruptedException, IOException {
@@ -119,7 +118,7 @@ public final class GroupApiClient {
     private byte[] sendExpectingOk(Request request) throws InterruptedException, IOException {
         var answer = send(request);
         if (answer.status() != 200) {
-            throw new IOException(answer.status() == 404 ? "a node is too old for shards" : detail(answer));
+            throw new IOException(detail(answer));
         }
         return answer.body();
     }
@@ -139,7 +138,7 @@ public final class GroupApiClient {
         return get(path(group) + "?metadata=" + PodRun.POD_UID + ":" + pod, View.class);
     }
 
-    /** Returns the problems of all groups, or none if the nodes can't be reached or are too old to know them. */
+    /** Returns the problems of all groups, or none if the nodes can't be reached. */
     public List<GroupProblem> problems() throws InterruptedException {
         return find("/v1/problems", GroupProblems.class)
                 .map(GroupProblems::problems)

@@ -16,9 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -27,14 +25,16 @@ import org.jboss.logging.Logger;
 
 /**
  * Follows the groups of one cluster through the event stream of one of its nodes, and switches to another node if that
- * fails. Keeps what it knows while no node serves. One virtual thread reads, another checks the connection ({@link
- * StreamHealthCheck}).
+ * fails. Keeps what it knows while no node serves.
  */
 public final class ClusterFollower implements AutoCloseable {
     /** This limit is higher than that of the nodes, because they may drop an empty group without an event. */
     private static final int MAX_GROUPS = 2 * Limits.GROUPS;
 
     private static final int MAX_MEMBERS = 2 * Limits.MAX_MEMBERS;
+
+    /** A node without a majority refuses after 5 s, so one that takes this long hangs. */
+    private static final Duration HEADER_TIMEOUT = Duration.ofSeconds(7);
 
     private static final Logger LOG = Logger.getLogger(ClusterFollower.class);
 
@@ -59,7 +59,6 @@ public final class ClusterFollower implements AutoCloseable {
     private final AtomicLong reconnects = new AtomicLong();
     private final Thread thread;
     private volatile boolean connected;
-    private Optional<Thread> healthCheck = Optional.empty();
     private int contradictions;
     private boolean hasWarned;
 
@@ -111,10 +110,7 @@ public final class ClusterFollower implements AutoCloseable {
 
     private Transport.Opened open(URI node, Request request, Duration idleTimeout)
             throws IOException, InterruptedException {
-        CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
-        healthCheck = Optional.of(
-                Thread.ofVirtual().name("gm-guard-" + cluster).start(() -> runHealthCheck(node, abandoned)));
-        return transport.open(node, request, idleTimeout, abandoned);
+        return transport.openWithin(HEADER_TIMEOUT, node, request, idleTimeout);
     }
 
     private final class Reader implements NodeStream.Reader {
@@ -156,7 +152,6 @@ public final class ClusterFollower implements AutoCloseable {
     }
 
     private void onDisconnected() {
-        healthCheck.ifPresent(Thread::interrupt);
         try {
             read(model -> {
                 model.onDisconnected();
@@ -210,23 +205,6 @@ public final class ClusterFollower implements AutoCloseable {
             connected = true;
             LOG.infof("following the groups of %s", cluster);
             listener.onConnectionChanged(true);
-        }
-    }
-
-    private void runHealthCheck(URI node, CompletableFuture<Boolean> abandoned) {
-        try {
-            for (int unanswered = 0; StreamHealthCheck.isHealthy(unanswered); ) {
-                TimeUnit.NANOSECONDS.sleep(StreamHealthCheck.INTERVAL.toNanos());
-                unanswered = StreamHealthCheck.probe(transport, node) ? 0 : unanswered + 1;
-            }
-            LOG.logf(
-                    connected ? Logger.Level.INFO : Logger.Level.DEBUG,
-                    "leaving %s of %s: it does not answer",
-                    node,
-                    cluster);
-            abandoned.complete(true);
-        } catch (InterruptedException e) {
-            // the stream has ended
         }
     }
 

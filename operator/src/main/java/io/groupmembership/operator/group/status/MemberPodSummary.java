@@ -118,7 +118,7 @@ record MemberPodSummary(
 
         /**
          * Combines the member's state with its pod's. The pod knows what the nodes don't: whether its probes pass, and
-         * what an older sidecar runs.
+         * what a member runs that joined below format level 8.
          */
         private static MemberState state(MirroredMember member, @Nullable PodInfo pod, boolean leads) {
             if (member.isUnfit()) {

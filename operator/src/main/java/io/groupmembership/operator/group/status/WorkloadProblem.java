@@ -39,7 +39,7 @@ public record WorkloadProblem(String reason, String message, String state, Optio
             Optional<MirroredMember> leader,
             List<PodInfo> pods,
             List<RevisionStatus> revisions) {
-        // the nodes don't know the command of an older sidecar, but its pod does
+        // the nodes don't know the command of a member that joined below format level 8, but its pod does
         boolean leaderHasCommand = pods.stream()
                 .anyMatch(pod -> pod.lead().runsWhileLeader()
                         && leader.flatMap(MirroredMember::podUid).equals(Optional.of(pod.uid())));

@@ -27,7 +27,7 @@ sealed interface PolicyDecision {
                 maxMembers == null ? Limits.DEFAULT_MAX_MEMBERS : maxMembers,
                 null,
                 null,
-                // never false, because older nodes refuse the field
+                // absent means false, as in the answers
                 Boolean.TRUE.equals(group.preempt()) ? true : null,
                 outlastSeconds == null ? null : outlastSeconds * 1_000L);
     }

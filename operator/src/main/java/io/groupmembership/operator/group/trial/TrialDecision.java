@@ -24,7 +24,7 @@ import java.util.Optional;
  * <ol>
  *   <li>A change of state is stored before anything is done about it.
  *   <li>The pods of a revision that has passed are told so.
- *   <li>The pod on trial gets the lead. A leader that does not yield, as with an older agent, is drained meanwhile.
+ *   <li>The pod on trial gets the lead. A leader that does not yield is drained meanwhile.
  *   <li>Failed revisions and previews are drained while an established pod can lead: one that has passed, or has no
  *       trial.
  *   <li>If the group preempts, pods with a higher priority are drained before they would interrupt a trial.

@@ -823,45 +823,6 @@ class ClusterPlanTest {
         }
 
         @Test
-        void aLeaderThatCantSendLargeSnapshotsGivesWayToTheFirstUpgradedNode() {
-            ObservationBuilder observed =
-                    three(3).legacyRelease(true).running("0a", "1b", "2c").outdated(0, 1, 2);
-            assertThat(observed.next())
-                    .isEqualTo(new RestartPod("demo-0", "it is older than its template or its ServiceAccount"));
-
-            waits(observed.legacyRelease(false).running("0a").unready(0).next(), "NodesStarting", "demo-0");
-            assertThat(observed.running("0a").next()).isEqualTo(new MoveLeadership("demo-1", "demo-0"));
-        }
-
-        @Test
-        void suchALeaderIsReplacedBeforeTheClusterGrows() {
-            ObservationBuilder observed = three(5).legacyRelease(true).running("0a", "1b", "2c");
-            assertThat(observed.next()).as("without an upgrade").isEqualTo(new RaiseReplicas(5));
-
-            assertThat(observed.outdated(0, 1, 2).next())
-                    .isEqualTo(new RestartPod("demo-0", "it is older than its template or its ServiceAccount"));
-        }
-
-        @Test
-        void suchALeaderStaysIfItsOnlyFollowerIsNeededOrItsSuccessorIsSilentOrSurplus() {
-            ObservationBuilder two = three(3).legacyRelease(true)
-                    .configuration("0a", "0a", "1b")
-                    .running("0a", "1b")
-                    .admissible("2c");
-            isChangeTo(two.outdated(0, 1).next(), "0a", "1b", "2c");
-
-            ObservationBuilder silent =
-                    three(3).legacyRelease(true).silentPeers("0a").running("1b", "2c");
-            waits(silent.outdated(1, 2).next(), "NodesStarting", "demo-0");
-
-            ObservationBuilder surplus = three(1).configuration("0a", "0a", "1b", "2c")
-                    .running("1b", "2c")
-                    .legacyRelease(true)
-                    .running("0a");
-            isChangeTo(surplus.outdated(0).next(), "0a", "1b");
-        }
-
-        @Test
         void aPodThatIsEndingAndASpecThatIsNotAppliedAreAwaited() {
             waits(three(3).outdated(0).terminating(0).next(), "NodesStarting", "demo-0");
             waits(three(3).withChangedSpec().next(), "Applying");

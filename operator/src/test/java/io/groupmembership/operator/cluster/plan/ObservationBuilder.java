@@ -29,7 +29,6 @@ public final class ObservationBuilder {
     private List<String> silent = List.of();
     private List<String> settling = List.of();
     private long epoch;
-    private boolean legacyRelease;
     private @Nullable Integer awaitedPeers;
     private @Nullable List<String> warnings;
     private final Set<Integer> userCreatedPvcs = new HashSet<>();
@@ -75,12 +74,6 @@ public final class ObservationBuilder {
     /** The recovery epoch that nodes which are added afterwards have on their volumes. */
     ObservationBuilder atEpoch(long epoch) {
         this.epoch = epoch;
-        return this;
-    }
-
-    /** Whether the nodes that are added afterwards run fcad2efe. */
-    ObservationBuilder legacyRelease(boolean value) {
-        legacyRelease = value;
         return this;
     }
 
@@ -352,7 +345,7 @@ public final class ObservationBuilder {
                 new RaftState.Contents(2, 14, 5),
                 null,
                 settling,
-                legacyRelease ? null : List.of(),
+                List.of(),
                 awaitedPeers,
                 warnings);
     }

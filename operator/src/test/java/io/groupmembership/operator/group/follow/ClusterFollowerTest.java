@@ -3,6 +3,9 @@ package io.groupmembership.operator.group.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.ServerSocket;
 import io.groupmembership.client.http.NodeStream;
 import java.io.IOException;
 import java.net.URI;
@@ -78,7 +81,7 @@ final class ClusterFollowerTest {
     }
 
     @Test
-    void aStreamEndsAfterItsAnnouncedSilenceAlthoughItsNodeAnswers() {
+    void aStreamEndsAfterItsAnnouncedSilence() {
         two.announceIdleTimeout(1);
         two.send(CapturedEvents.GREETING);
         nodes.set(0, two.url());
@@ -211,14 +214,20 @@ final class ClusterFollowerTest {
     }
 
     @Test
-    void aNodeThatHoldsTheConnectionButAnswersNoQuestionIsLeft() {
+    void aNodeThatAcceptsTheConnectionButNeverAnswersIsLeft() throws IOException {
         one.send(CapturedEvents.EMPTY_CLUSTER + CapturedEvents.FIRST_JOIN);
         awaitOrders(1, "orders-0");
-        nodes.set(0, two.url());
-        one.answerNoQuestions();
-        two.send(CapturedEvents.SECOND_JOIN);
 
-        awaitOrders(2, "orders-0", "plain");
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            nodes.set(0, URI.create("http://127.0.0.1:" + frozen.getLocalPort()));
+            one.end();
+            try (Socket _ = frozen.accept()) {
+                nodes.set(0, two.url());
+                two.send(CapturedEvents.SECOND_JOIN);
+
+                awaitOrders(2, "orders-0", "plain");
+            }
+        }
     }
 
     @Test

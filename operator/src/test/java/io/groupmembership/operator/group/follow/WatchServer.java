@@ -30,7 +30,6 @@ public final class WatchServer implements AutoCloseable {
     private volatile int watchStatus = 200;
     private volatile Optional<String> idleTimeout = Optional.empty();
     private volatile Optional<String> policy = Optional.empty();
-    private volatile boolean answersQuestions = true;
     private volatile String view = "{\"members\":[]}";
     private volatile OptionalInt shards = OptionalInt.empty();
     private final AtomicInteger shardReads = new AtomicInteger();
@@ -41,7 +40,6 @@ public final class WatchServer implements AutoCloseable {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(threads);
         server.createContext("/v1/watch", this::watch);
-        server.createContext("/v1/nodes", this::nodes);
         server.createContext("/v1/namespaces/", this::policy);
         server.createContext("/v1/namespaces/shop/groups/orders/shards", this::shards);
         server.createContext("/v1/namespaces/shop/groups/orders/members/", this::amend);
@@ -68,10 +66,6 @@ public final class WatchServer implements AutoCloseable {
 
     void announceIdleTimeout(int seconds) {
         idleTimeout = Optional.of(Integer.toString(seconds));
-    }
-
-    void answerNoQuestions() {
-        answersQuestions = false;
     }
 
     /** The Last-Event-ID of each connection so far. */
@@ -183,11 +177,6 @@ public final class WatchServer implements AutoCloseable {
             amendments.add(id + " " + body);
             exchange.sendResponseHeaders(200, -1);
         }
-    }
-
-    private void nodes(HttpExchange exchange) throws IOException {
-        exchange.sendResponseHeaders(answersQuestions ? 200 : 503, -1);
-        exchange.close();
     }
 
     @Override

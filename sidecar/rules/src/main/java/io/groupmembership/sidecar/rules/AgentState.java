@@ -220,7 +220,7 @@ public class AgentState {
      * Records the view number in a heartbeat. Call this before {@link #onConfirmation}, because the number may show
      * that the cluster was recovered, which voids the membership.
      *
-     * @param position the position of the last change of the member's own state; 0 if this heartbeat has none
+     * @param position the position of the last change of the member's own state
      * @param intervalNanos the time between heartbeats; 0 if this heartbeat does not say
      */
     public void onHeartbeat(long ofIncarnation, long number, long position, long intervalNanos) {
@@ -228,7 +228,7 @@ public class AgentState {
             member.onViewNumber(number);
             member.candidacy().heardOf(number);
             application.onPing(intervalNanos);
-            lifecycle.watch().ifPresent(watch -> watch.onHeartbeat(number, position, intervalNanos));
+            lifecycle.watch().ifPresent(watch -> watch.onHeartbeat(position, intervalNanos));
             member.publish();
         }
     }

@@ -21,8 +21,7 @@ record CrowdProcess(Process process) {
     /** The command that runs the agents of the build below this root. */
     static List<String> agentsOf(Path home, int members, String... arguments) {
         Path agent = BuildHome.agentJar(home);
-        // the load tool calls the agent's internal classes, so the agents of 0.3.0 need one that knows their old names
-        Path loadTool = home.equals(BuildHome.PATH) ? home : BuildHome.ofRelease("abf89149");
+        // the load tool calls the agent's internal classes, so both come from one build
         // a heap that has to grow would pause all agents for seconds
         int megabytes = 1_024 + members / 12;
         return Stream.concat(
@@ -47,7 +46,7 @@ record CrowdProcess(Process process) {
                                 "-cp",
                                 agent
                                         + File.pathSeparator
-                                        + loadTool.resolve("cli/bench/target/groupmembership-bench.jar"),
+                                        + home.resolve("cli/bench/target/groupmembership-bench.jar"),
                                 "io.groupmembership.bench.ScriptedCrowd"),
                         Stream.of(arguments))
                 .toList();

@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * for overlaps and gaps. The languages run side by side, each with a GM node of its own.
  *
  * <p>Every landing runs one fixed seed. With {@code gm.minutes}, further seeds follow a random one for that long.
- * {@code gm.seed}, {@code gm.languages} and {@code gm.faults} narrow a run, and {@code gm.agents} names the commit of
- * released agents.
+ * {@code gm.seed}, {@code gm.languages} and {@code gm.faults} narrow a run.
  */
 @ExtendWith(StartedResources.class)
 @Needs({"cc", "go", "python"})
@@ -47,7 +46,6 @@ class LibraryFaultsIT {
     private static final long FIRST_SEED = Long.getLong(
             "gm.seed",
             SOAK.isZero() ? LANDING_SEED : ThreadLocalRandom.current().nextLong(1_000_000));
-    private static final String RELEASE = System.getProperty("gm.agents", "");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory;
@@ -78,7 +76,6 @@ class LibraryFaultsIT {
     /** Returns a report for each seed that has failed. */
     private static List<String> runSeeds(Language language, List<String> worker, ProcessCluster cluster)
             throws Exception {
-        Path agentHome = RELEASE.isEmpty() ? BuildHome.PATH : BuildHome.ofRelease(RELEASE);
         Map<WorkFault, Longest> longest = new TreeMap<>();
         List<String> failures = new ArrayList<>();
         Instant end = Instant.now().plus(SOAK);
@@ -89,9 +86,9 @@ class LibraryFaultsIT {
             System.out.println(name(language) + ": " + plan);
             WorkTrial.Outcome outcome;
             try (WorkGroup group =
-                    new WorkGroup(cluster, logs, plan, new WorkGroup.Programs(agentHome, worker, hasHandler))) {
+                    new WorkGroup(cluster, logs, plan, new WorkGroup.Programs(BuildHome.PATH, worker, hasHandler))) {
                 WorkChecker.Setup setup =
-                        new WorkChecker.Setup(plan.grace().toMillis(), hasHandler, !RELEASE.isEmpty());
+                        new WorkChecker.Setup(plan.grace().toMillis(), hasHandler);
                 outcome = new WorkTrial(plan, setup, group).run();
             }
             for (WorkTrial.Result result : outcome.results()) {

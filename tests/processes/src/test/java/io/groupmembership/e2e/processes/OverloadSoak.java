@@ -263,7 +263,7 @@ class OverloadSoak {
     /** With an AOT cache that was trained with TLS, as in the image. It is kept until the node is built again. */
     private NodeLaunch launch(Versions versions) throws Exception {
         NodeLaunch pod =
-                DefaultPod.launch(versions == Versions.RELEASED ? BuildHome.ofRelease("e6671448") : BuildHome.PATH);
+                DefaultPod.launch(versions == Versions.RELEASED ? BuildHome.ofRelease("bbe56507") : BuildHome.PATH);
         Path cache = pod.nodeJar().resolveSibling("pod.aot");
         if (cache.toFile().lastModified() < pod.nodeJar().toFile().lastModified()) {
             Path arguments = Files.write(directory.resolve("node.args"), pod.extraJvmArguments());
@@ -296,7 +296,7 @@ class OverloadSoak {
         return new OverloadRig(
                 directory,
                 launch,
-                versions == Versions.CURRENT ? BuildHome.PATH : BuildHome.ofRelease("e6671448"),
+                versions == Versions.CURRENT ? BuildHome.PATH : BuildHome.ofRelease("bbe56507"),
                 members);
     }
 

@@ -87,12 +87,17 @@ final class ProcessCluster implements Nodes, StartedResources.Part {
      * Makes a cluster whose nodes are those of an earlier release, below the root of its build. With the heap of their
      * image, they can't hold a full store of large values.
      */
-    static ProcessCluster ofRelease(Path home, Path directory) throws IOException {
+    static ProcessCluster ofRelease(Path home, Path directory, int nodes, String... settings) throws IOException {
         NodeLaunch launch = NodeLaunch.ofHome(home)
                 .with(SMALL.toArray(String[]::new))
-                .with("-Xmx1g", NodeMemoryUsage.LOG_TRANSFERS);
+                .with("-Xmx1g", NodeMemoryUsage.LOG_TRANSFERS).with(settings);
         return StartedResources.add(new ProcessCluster(
-                LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), NODES), launch)));
+                LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), nodes), launch)));
+    }
+
+    /** Opens a cluster whose nodes are now those of an earlier release, and starts nothing. */
+    static ProcessCluster openAsRelease(Path home, Path directory) throws IOException {
+        return StartedResources.add(new ProcessCluster(LocalCluster.open(directory, NodeLaunch.ofHome(home).with(SMALL))));
     }
 
     /** Makes a cluster with the default times, whose nodes accept a {@link Debugger}. */

@@ -3,6 +3,8 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.List;
+import org.assertj.core.api.ThrowingConsumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.e2e.client.Group;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(StartedResources.class)
 class ReleasedStateIT {
     private static final Path RELEASED = BuildHome.PATH.resolve("tests/processes/src/test/resources/released");
-    private static final String FIRST = "5302b4e";
     private static final String KEYS = "/v1/namespaces/default/kv/";
 
     /** Fields whose wording may change. */
@@ -49,15 +49,17 @@ class ReleasedStateIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"stopped", "killed"})
-    void aClusterStartsFromTheVolumesOfTheFirstRelease(String how) throws Exception {
-        unpack(FIRST, how);
+    @CsvSource({"5302b4e, stopped, false", "5302b4e, killed, false", "378d585c, stopped, true", "378d585c, killed, true"})
+    void aClusterStartsFromTheVolumesOfTheFirstRelease(String commit, String how, boolean hasDrain) throws Exception {
+        unpack(commit, how);
 
+        cluster = startWithOneNodeLate(how, ReleasedStateIT::assertValues);
         cluster = ProcessCluster.open(directory.resolve(how)).startAll();
 
         Group group = new Group(cluster, "kept");
         JsonNode view = group.view();
-        assertThat(view.get("view").asLong()).isEqualTo(5);
+        assertThat(view.get("view").asLong()).isEqualTo(hasDrain ? 6 : 5);
+        assertThat(view.at("/members/2/drained").asBoolean()).isEqualTo(hasDrain);
         assertThat(Group.incarnations(view)).isEqualTo(Map.of("m-1", 1L, "m-3", 3L, "m-4", 4L));
         assertThat(view.get("members").get(0).get("metadata").get("zone").asText())
                 .isEqualTo("z-1");
@@ -65,36 +67,36 @@ class ReleasedStateIT {
         assertValues(cluster);
         assertThat(group.join(cluster.apis().getLast(), "m-5", "127.0.0.1:9", "tcp"))
                 .isGreaterThan(4);
-        assertThat(formatLevel(cluster)).as("after the upgrade alone").isEqualTo(1);
+        assertThat(formatLevel(cluster)).as("after the upgrade alone").isEqualTo(8);
 
         String admin = "127.0.0.1:" + cluster.place("node-1").adminPort();
         await().atMost(ProcessCluster.TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(GmRun.of(directory, Map.of(), "nodes", "complete-upgrade", "--admin", admin)
                                         .out())
-                                .contains("the format level rose from 1"));
-        assertThat(formatLevel(cluster)).isGreaterThanOrEqualTo(7);
+                                .contains("the format level rose from 8"));
+        assertThat(formatLevel(cluster)).isGreaterThanOrEqualTo(9);
     }
 
-    @Test
-    void aClusterStartsFromABackupOfTheFirstRelease() throws Exception {
-        cluster = ProcessCluster.open(restore(FIRST)).startAll();
+    @ParameterizedTest
+    @ValueSource(strings = {"5302b4e", "378d585c"})
+    void aClusterStartsFromABackupOfTheFirstRelease(String commit) throws Exception {
+        cluster = ProcessCluster.open(restore(commit)).startAll();
 
         Group group = new Group(cluster, "kept");
         assertThat(group.view().get("members")).isEmpty();
         assertThat(group.awaitRemoval("m-1").get("reason").asText()).isEqualTo("evicted");
         assertValues(cluster);
-        assertThat(formatLevel(cluster)).as("that of the backup").isEqualTo(1);
+        assertThat(formatLevel(cluster)).isEqualTo(8);
     }
 
     @ParameterizedTest
-    @CsvSource({"fcad2efe, 7", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8", "bbe56507, 9"})
+    @CsvSource({"fcad2efe, 8", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8", "bbe56507, 9"})
     void nodesOnTheVolumesOfAReleaseAnswerAsItDid(String commit, int level) throws Exception {
         unpack(commit, "volumes");
 
-        cluster = ProcessCluster.open(directory.resolve("volumes")).startAll();
+        cluster = startWithOneNodeLate("volumes", nodes -> assertAnswers(nodes, RELEASED.resolve(commit).resolve("volumes.json")));
 
-        assertAnswers(cluster, RELEASED.resolve(commit).resolve("volumes.json"));
         NodeApi node = cluster.apis().getFirst();
         Group web = new Group(cluster, "in-log", "web");
         long newest = Collections.max(Group.incarnations(web.view()).values());
@@ -107,12 +109,28 @@ class ReleasedStateIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"fcad2efe, 7", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8", "bbe56507, 9"})
+    @CsvSource({"fcad2efe, 8", "e6671448, 8", "940d24bf, 8", "a54b91c6, 8", "bbe56507, 9"})
     void aBackupOfAReleaseIsRestoredAsThatReleaseRestoredIt(String commit, int level) throws Exception {
         cluster = ProcessCluster.open(restore(commit)).startAll();
 
         assertAnswers(cluster, RELEASED.resolve(commit).resolve("restored.json"));
         assertThat(formatLevel(cluster)).isEqualTo(level);
+    }
+
+    /** Checks the data while one of the three nodes is down, and again with all of them. */
+    private ProcessCluster startWithOneNodeLate(String name, ThrowingConsumer<ProcessCluster> check) throws IOException {
+        ProcessCluster nodes = ProcessCluster.open(directory.resolve(name));
+        cluster = nodes;
+        for (List<String> started : List.of(List.of("node-1", "node-3"), List.of("node-2"))) {
+            for (String nodeId : started) {
+                nodes.start(nodeId);
+            }
+            for (NodeApi node : nodes.apis()) {
+                await().atMost(ProcessCluster.TIMEOUT).ignoreExceptions().until(() -> node.get("/q/health/ready").status() == 200);
+            }
+            check.accept(nodes);
+        }
+        return nodes;
     }
 
     /** @param file the answers of a release, by path */

@@ -247,7 +247,7 @@ class ShippedSoak {
 
     private static List<Build> builds() {
         return Stream.of(
-                        new Build("0.4.0", new ShippedImages(BuildHome.ofRelease("940d24bf")), 50_000),
+                        new Build("0.6.0", new ShippedImages(BuildHome.ofRelease("bbe56507")), 3_600),
                         new Build("current", new ShippedImages(BuildHome.PATH), 3_600))
                 .filter(build -> isChosen(build.name))
                 .toList();

@@ -32,11 +32,8 @@ record WorkChecker(Setup setup, List<Run> runs, List<Disturbance> disturbances) 
 
     private static final int ATTEMPTS = 3;
 
-    /**
-     * @param hasHandler whether one thread stops all shards of a process
-     * @param hasOldAgents whether the agents are those of 0.4.0
-     */
-    record Setup(long graceMillis, boolean hasHandler, boolean hasOldAgents) {}
+    /** @param hasHandler whether one thread stops all shards of a process */
+    record Setup(long graceMillis, boolean hasHandler) {}
 
     enum Kind {
         /** The subject is a member that has lost HTTP. */
@@ -101,8 +98,7 @@ record WorkChecker(Setup setup, List<Run> runs, List<Disturbance> disturbances) 
         Predicate<Disturbance> isRecent = one -> one.affects(old.validMillis(), next.fromMillis());
         boolean hadOutage = disturbances.stream().filter(isRecent).anyMatch(one -> one.kind == Kind.OUTAGE);
         if (next.token() <= old.token()) {
-            // agents of 0.4.0 free a job when the lease lapses
-            return setup.hasOldAgents && hadOutage && next.token() == old.token() && !old.isShard();
+            return false;
         }
         long stopMillis = next.fromMillis() - old.validMillis();
         boolean wasCut = disturbances.stream().filter(isRecent).anyMatch(one -> one.subject.equals(old.member()));
@@ -135,12 +131,7 @@ record WorkChecker(Setup setup, List<Run> runs, List<Disturbance> disturbances) 
 
     private Stream<Delay> disturbed(String work) {
         return disturbances.stream().flatMap(one -> switch (one.kind) {
-            case CUT ->
-                setup.hasOldAgents
-                        ? Stream.of(new Delay(
-                                one.fromMillis,
-                                Math.min(one.untilMillis, one.fromMillis + WorkTrial.OLD_AGENTS_CUT.toMillis())))
-                        : Stream.empty();
+            case CUT -> Stream.<Delay>empty();
             case OUTAGE -> Stream.of(new Delay(one.fromMillis, one.untilMillis + RECOVERY_MILLIS));
             case IMPOSSIBLE ->
                 one.subject.equals(work) ? Stream.of(new Delay(one.fromMillis, one.untilMillis)) : Stream.empty();
@@ -148,12 +139,11 @@ record WorkChecker(Setup setup, List<Run> runs, List<Disturbance> disturbances) 
     }
 
     /**
-     * The next leader waits for all jobs. A shard waits for other shards only if one thread stops and starts them, or
-     * if the agent can't release them one by one, and lets a closing process take more.
+     * The next leader waits for all jobs. A shard waits for other shards only if one thread stops and starts them.
      */
     private Stream<Delay> stops(Run last, boolean isHandover) {
         Predicate<Run> isAwaited = last.isShard()
-                ? run -> run.isShard() && (setup.hasHandler || setup.hasOldAgents)
+                ? run -> run.isShard() && setup.hasHandler
                 : run -> !run.isShard() && isHandover && run.token() == last.token();
         long longestMillis = last.isShard() && setup.hasHandler ? WorkPlan.LONG_STOP.toMillis() : setup.graceMillis;
         return runs.stream()

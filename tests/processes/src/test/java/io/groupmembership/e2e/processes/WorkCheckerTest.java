@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Test;
 class WorkCheckerTest {
     private static final long LOST = 10_000;
     private static final long END = 200_000;
-    private static final Setup NO_GRACE = new Setup(0, false, false);
-    private static final Setup GRACE = new Setup(30_000, false, false);
-    private static final Setup OLD_AGENTS = new Setup(30_000, false, true);
+    private static final Setup NO_GRACE = new Setup(0, false);
+    private static final Setup GRACE = new Setup(30_000, false);
     private static final Disturbance OUTAGE = new Disturbance(Kind.OUTAGE, "", 6_000, 11_000);
 
     private static Run first(String work, long stopMillis) {
@@ -48,15 +47,13 @@ class WorkCheckerTest {
     }
 
     @Test
-    void twoCopiesWithOneTokenAreAllowedOnlyForAJobOfOldAgentsAfterAnOutage() {
+    void twoCopiesWithOneTokenAreNotAllowedEvenAfterAnOutage() {
         Run[] job = {first("report", 14_000), next("report", 1, 2_000)};
 
         assertThat(violations(GRACE, List.of(OUTAGE), job))
                 .singleElement()
                 .asString()
                 .startsWith("report ran twice for 12000 ms");
-        assertThat(violations(OLD_AGENTS, job)).hasSize(1);
-        assertThat(violations(OLD_AGENTS, List.of(OUTAGE), job)).isEmpty();
     }
 
     @Test
@@ -94,14 +91,13 @@ class WorkCheckerTest {
     }
 
     @Test
-    void aSlowJobDelaysOtherJobsButASlowShardDelaysOtherShardsOnlyWithOldAgents() {
+    void aSlowJobDelaysOtherJobsButASlowShardDelaysNoOtherShard() {
         Run[] jobs = {first("lead", 0), first("report", 14_000), next("lead", 2, 14_100)};
         Run[] shards = {first("shard-0", 0), first("shard-1", 14_000), next("shard-0", 2, 14_100)};
 
         assertThat(violations(GRACE, jobs)).isEmpty();
         assertThat(violations(NO_GRACE, jobs)).hasSize(1);
         assertThat(violations(GRACE, shards)).hasSize(1);
-        assertThat(violations(OLD_AGENTS, shards)).isEmpty();
     }
 
     @Test

@@ -18,8 +18,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -36,9 +34,6 @@ final class WorkTrial {
             .plusMillis(2 * WorkChecker.FAILOVER_MILLIS)
             .multipliedBy(WorkGroup.MEMBERS.size())
             .plus(TIMER);
-
-    /** How long an agent of 0.4.0 stays disconnected at most. */
-    static final Duration OLD_AGENTS_CUT = Duration.ofSeconds(45);
 
     /** A function that has recorded nothing for this long is taken for dead. */
     private static final long SILENCE_MILLIS = 1_000;
@@ -190,15 +185,8 @@ final class WorkTrial {
         during(Kind.CUT, member, () -> {
             SilencingRelay relay = group.relay(member);
             relay.silenceAllConnections();
-            // old agents keep idle work until they reconnect
-            CompletableFuture<Void> repair = setup.hasOldAgents()
-                    ? CompletableFuture.runAsync(
-                            relay::reset,
-                            CompletableFuture.delayedExecutor(OLD_AGENTS_CUT.toMillis(), TimeUnit.MILLISECONDS))
-                    : CompletableFuture.completedFuture(null);
             Thread.sleep(delay);
             then.take();
-            repair.cancel(false);
             relay.reset();
         });
     }

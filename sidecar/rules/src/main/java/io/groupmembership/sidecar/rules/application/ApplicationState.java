@@ -55,7 +55,6 @@ public final class ApplicationState extends AgentContextSupport {
 
     private StopTime stopTime;
     private Optional<String> refusal = Optional.empty();
-    private boolean passedOver;
     private boolean finished;
     private long pollsUntilNanos;
 
@@ -139,9 +138,8 @@ public final class ApplicationState extends AgentContextSupport {
     }
 
     /** Called when a view lists the member. */
-    public void onView(boolean leads) {
+    public void onView() {
         refusesShrinking = false;
-        passedOver |= !leads;
     }
 
     // ---- the command
@@ -166,11 +164,6 @@ public final class ApplicationState extends AgentContextSupport {
     /** Why the command must not run at all. */
     public Optional<String> refusal() {
         return refusal;
-    }
-
-    /** Whether any view has named another leader. */
-    public boolean wasPassedOver() {
-        return passedOver;
     }
 
     /** Called when the command has ended for good, although the member may still lead. */

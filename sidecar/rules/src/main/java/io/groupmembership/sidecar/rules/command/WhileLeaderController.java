@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules.command;
 
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Stand by until the member leads. SIGTERM and SIGINT end the agent. A job for cron is skipped if another member
- *       leads.
+ *       has led since the join ({@link SkipCheck}).
  *   <li>Run the command, which holds the lead. Signals go to the command.
  *   <li>When no process is left and the stop command has succeeded, let the next member lead at once.
  *   <li>If the command was stopped, stand by again. If it has ended by itself, or was asked to end, so does the agent.
@@ -32,6 +33,7 @@ public final class WhileLeaderController extends CommandController {
     private record Term(CommandRun run, long token) {}
 
     private final ReaderRegistry readers;
+    private final SkipCheck skipCheck;
     private final WhileLeaderOptions options;
     private final long leadDeadlineNanos;
     private @Nullable Term term;
@@ -50,6 +52,7 @@ public final class WhileLeaderController extends CommandController {
             ReaderRegistry readers) {
         super(context, application, shutdown, lifecycle);
         this.readers = readers;
+        skipCheck = lifecycle.skipCheck();
         options = settings.whileLeader().orElseThrow();
         leadDeadlineNanos = timer.after(LEAD_TIMEOUT);
     }
@@ -63,10 +66,15 @@ public final class WhileLeaderController extends CommandController {
             if (endRequest.isPresent() || timer.isDueElseWake(holdEndsNanos)) {
                 finish(finished.getAsInt());
             }
-        } else if (!finishStandbyIfDue() && member.snapshot().leads() && hasTimeToRun()) {
+        } else if (!finishStandbyIfDue() && mayBegin()) {
             return begin();
         }
         return Optional.empty();
+    }
+
+    private boolean mayBegin() {
+        MemberSnapshot self = member.snapshot();
+        return self.leads() && (!options.orSkip() || skipCheck.clears(self.token())) && hasTimeToRun();
     }
 
     private boolean finishStandbyIfDue() {
@@ -75,13 +83,13 @@ public final class WhileLeaderController extends CommandController {
             finish(endRequest.getAsInt());
         } else if (refusal.isPresent()) {
             finish(ExitCode.USAGE, refusal.get());
-        } else if (options.orSkip() && application.wasPassedOver()) {
+        } else if (options.orSkip() && skipCheck.isSkipped()) {
             finish(ExitCode.SKIPPED, "skipping the command, because another member leads");
         } else if (options.orSkip() && timer.isDueElseWake(leadDeadlineNanos)) {
-            finish(
-                    ExitCode.REFUSED,
-                    "the command has not run: the nodes have not confirmed " + settings.memberName() + " within "
-                            + LEAD_TIMEOUT.toSeconds() + " s");
+            String reason = skipCheck
+                    .readFailure()
+                    .orElse("the nodes have not confirmed " + settings.memberName() + " within " + LEAD_TIMEOUT.toSeconds() + " s");
+            finish(ExitCode.REFUSED, "the command has not run: " + reason);
         } else {
             return false;
         }

@@ -3,7 +3,6 @@ package io.groupmembership.sidecar.rules.membership;
 import io.groupmembership.protocol.api.Problem;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides what to do if a node has not accepted a join.
@@ -16,7 +15,7 @@ import java.util.Set;
  *       that is its predecessor, and this instance replaces it. If the incarnation is greater than all that this
  *       process has had, that is its successor, and this instance gives way. Otherwise two processes with the same
  *       memberId would replace each other forever.
- *   <li>409 {@code older-node}, or an unknown field about readiness: not all nodes know checks yet. Keep trying,
+ *   <li>409 {@code older-node}: the cluster is held below the level of standby checks. Keep trying,
  *       because an upgrade may be in progress.
  *   <li>Any other 409: the membership of this instance has ended. Another instance may join.
  *   <li>425: Kubernetes does not report yet that the application next to this agent runs. Retry the request later.
@@ -64,8 +63,7 @@ sealed interface JoinDecision {
         if (status == 425) {
             return new AwaitApplication(wait, describe(problem));
         }
-        if (problem.type().equals(Problem.TYPE_PREFIX + "older-node")
-                || (status == 400 && Set.of("ready", "standby", "fit").contains(String.valueOf(problem.field())))) {
+        if (problem.type().equals(Problem.TYPE_PREFIX + "older-node")) {
             return new TryAnotherNode(
                     wait, "the member's check requires that all nodes are upgraded: " + describe(problem));
         }

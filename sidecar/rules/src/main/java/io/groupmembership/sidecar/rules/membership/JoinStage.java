@@ -248,7 +248,7 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
             when instance == null ->
                 lifecycle.end(ExitCode.REFUSED, "another instance is the member " + settings.memberName());
             case JoinDecision.UseNewInstance _ ->
-                lifecycle.onRemoved(member.snapshot().view(), GroupEventDecision.MISSING);
+                lifecycle.onRemoved(member.snapshot().view(), OwnStateDecision.MISSING);
             case JoinDecision.GiveWay successor -> lifecycle.onReplacedBy(successor.incarnation());
             case JoinDecision.Replace predecessor -> onNameTaken(predecessor.incarnation());
             case JoinDecision.Await later -> {

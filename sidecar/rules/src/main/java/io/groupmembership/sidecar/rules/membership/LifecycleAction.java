@@ -3,8 +3,6 @@ package io.groupmembership.sidecar.rules.membership;
 import io.groupmembership.protocol.HostPort;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -21,13 +19,8 @@ public sealed interface LifecycleAction {
 
     record Join(JoinStage joinStage, JoinStage.Request request) implements LifecycleAction {}
 
-    /**
-     * Open the member's event stream, and read it until it ends.
-     *
-     * @param instance empty to ask for all views of the group
-     * @param after the last view that the member knows; empty if it needs a full view
-     */
-    record Watch(WatchStage watch, long incarnation, Optional<UUID> instance, OptionalLong after)
+    /** Open the member's event stream, and read it until it ends. */
+    record Watch(WatchStage watch, long incarnation, UUID instance)
             implements LifecycleAction {}
 
     /** Check whether the application would answer heartbeats. Report to {@link MemberLifecycle#onApplicationProbed}. */

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.rules.membership;
 
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.api.JoinResponse;
@@ -90,6 +91,7 @@ public final class MemberLifecycle extends AgentContextSupport {
     private final Backoff refusalBackoff;
     private final UnreachableBackoff unreachableBackoff;
     private final RequestRetrier<Step> leadRequests;
+    private final SkipCheck skipCheck;
 
     private Network network = new Network() {};
     private Stage stage = Optional::empty;
@@ -132,6 +134,7 @@ public final class MemberLifecycle extends AgentContextSupport {
         refusalBackoff = new Backoff(REFUSAL_BACKOFF_BASE, BACKOFF_MAX, factory.random());
         unreachableBackoff = new UnreachableBackoff(factory.random());
         leadRequests = new RequestRetrier<>(timer, log, factory.random(), this::watchedIncarnation, this::leadRequest);
+        skipCheck = new SkipCheck(context, this::watchedIncarnation);
         joinStage = new JoinStage(context, this, readers, leaseRelease, null, null);
     }
 
@@ -178,11 +181,8 @@ public final class MemberLifecycle extends AgentContextSupport {
         return watch.map(one -> one.incarnation);
     }
 
-    /**
-     * Returns the incarnation whose shard lists to read from an older node now. See {@link MemberShards#nextStream}.
-     */
-    public Optional<Long> nextShardStream() {
-        return shards.nextStream(watch.filter(WatchStage::lacksShards).map(one -> one.incarnation));
+    public SkipCheck skipCheck() {
+        return skipCheck;
     }
 
     /** Whether the agent knows its member's state, and follows it by a stream or by pings. */
@@ -276,7 +276,8 @@ public final class MemberLifecycle extends AgentContextSupport {
                 return;
             }
             admit(membership, requestedNanos);
-            watch = Optional.of(new WatchStage(context, this, shards, newSuspension.get(), isFirstView));
+            skipCheck.onAdmitted(membership.view(), isFirstView);
+            watch = Optional.of(new WatchStage(context, this, shards, newSuspension.get()));
         }
         Optional<HeartbeatKey> key = key(membership.heartbeat());
         if (key.isEmpty() && membership.heartbeat().mode().equals(HeartbeatMode.UDP.word())) {
@@ -369,26 +370,25 @@ public final class MemberLifecycle extends AgentContextSupport {
     // ---- watching
 
     /** Applies an event that shows the member in a view. */
-    void onView(GroupEvent event, boolean leads) {
+    void onState(OwnState own) {
         forgetRefusal();
-        if (event.boundToRun()) {
+        if (own.boundToRun()) {
             readers.onBoundToRun();
         }
-        member.onViewNumber(event.view());
-        GroupEvent.MemberEntry own = event.entry();
-        if (own != null) {
-            member.onListed(own.drained());
-            leaseRelease.onListed(own.outlasts(), own.revoked());
-            member.candidacy().listed(own.drained() || member.lease().isRevoked(), own.ready(), own.order());
-            if (own.terminating()) {
-                shutdown.onPodTerminating();
-            }
-            if (own.yields()) {
-                member.candidacy().resign(own.order(), timer.now());
-            }
+        member.onViewNumber(own.view());
+        member.onListed(own.drained());
+        leaseRelease.onListed(own.outlasts(), own.revoked());
+        member.candidacy().listed(own.drained() || member.lease().isRevoked(), own.ready(), own.leadOrder());
+        if (own.terminating()) {
+            shutdown.onPodTerminating();
         }
-        member.candidacy().saw(event.view(), leads);
-        application.onView(leads);
+        // a job that stops now would not run anywhere else
+        if (own.yields() && !settings.skipsUnlessLeader()) {
+            member.candidacy().resign(own.leadOrder(), timer.now());
+        }
+        member.candidacy().saw(own.view(), own.leads());
+        application.onView();
+        skipCheck.onState(own);
         member.publish();
     }
 
@@ -509,7 +509,6 @@ public final class MemberLifecycle extends AgentContextSupport {
         wasIdle = isIdle();
         network.stopAnswering();
         watch = Optional.empty();
-        shards.slot().cancel();
     }
 
     private Optional<Duration> delayIfUnreachable(Admission last, boolean confirmed, String reason) {

@@ -11,9 +11,6 @@ import io.groupmembership.sidecar.rules.timing.RequestSlot;
 import io.groupmembership.sidecar.rules.timing.StreamLag;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Watches one incarnation of the member, with one event stream at a time. If that breaks, it is resumed at another node
@@ -22,11 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An idle member waits longer, and gives each node more time. Thousands of them may lose their streams together, and
  * must not keep out the members that have work. Most of the time it has no stream: see {@link StreamSuspension}.
  *
- * <p>A node sends the member's {@link OwnState}. An older node answers the same request with all views of the group.
- * They start with the change that added the member, so that a join into a large group does not require the whole view.
- * If they lack a change, a full view is requested.
- *
- * <p>It keeps its position while the agent repeats its join, so that it misses no change.
+ * <p>A node sends the member's {@link OwnState}, and combines its changes.
  */
 public final class WatchStage extends AgentContextSupport implements MemberLifecycle.Stage {
 
@@ -41,12 +34,6 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     /** The time to reopen a suspended stream. It allows for one attempt at a node that has died meanwhile. */
     private static final Duration RESUME_TIME = Duration.ofSeconds(3);
 
-    private enum StreamKind {
-        UNKNOWN,
-        OWN_STATE,
-        WHOLE_GROUP
-    }
-
     final long incarnation;
     private final StreamLag lag;
 
@@ -56,7 +43,6 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     private final Backoff backoff;
 
     private long knownView;
-    private boolean fullViewNeeded;
     private long openedNanos;
     private long progressNanos;
 
@@ -67,19 +53,14 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     /** Whether the change that the agent is about to learn leaves its member without work. */
     private boolean staysIdle;
 
-    /** The kind of stream that the last event came from. */
-    private StreamKind streamKind = StreamKind.UNKNOWN;
-
     /** How often in a row a node had no view that is new enough, did not know the group, or refused access to it. */
     private int doubts;
 
-    /** @param isFirstView whether the member joined in this view, and not in an earlier one */
     WatchStage(
             AgentContext context,
             MemberLifecycle lifecycle,
             MemberShards shards,
-            StreamSuspension suspension,
-            boolean isFirstView) {
+            StreamSuspension suspension) {
         super(context);
         this.lifecycle = lifecycle;
         this.shards = shards;
@@ -90,8 +71,6 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         knownView = Math.max(0, member.snapshot().view() - 1);
         connectingUntilNanos = timer.now();
         connectedUntilNanos = timer.now();
-        // otherwise the stream could begin after a change of this member
-        fullViewNeeded = !isFirstView;
     }
 
     WatchStage resume() {
@@ -107,12 +86,7 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         lag.progressed(openedNanos);
         // the stream now has a deadline, for which a waiting thread must wake up
         timer.signalChange();
-        // an older node must send at least one event, which shows what kind of stream it is
-        long after = streamKind == StreamKind.OWN_STATE ? knownView - 1 : knownView;
-        // a job is skipped if another member has led since its join, which only the views in between show
-        Optional<UUID> instance = Optional.of(member.snapshot().instance()).filter(_ -> !settings.skipsUnlessLeader());
-        return Optional.of(new LifecycleAction.Watch(
-                this, incarnation, instance, fullViewNeeded ? OptionalLong.empty() : OptionalLong.of(after)));
+        return Optional.of(new LifecycleAction.Watch(this, incarnation, member.snapshot().instance()));
     }
 
     void onTick() {
@@ -162,17 +136,12 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         }
     }
 
-    /** Whether the member's shards need a stream of their own. */
-    boolean lacksShards() {
-        return streamKind == StreamKind.WHOLE_GROUP;
-    }
-
     /** Whether a stream has brought a view, and is open or suspended. */
     boolean isCurrent() {
         return isCurrent || suspension.isSuspended();
     }
 
-    /** Whether a stream has ended, and the next has brought nothing yet. An older node's may bring only keep-alives. */
+    /** Whether a stream has ended, and the next has brought nothing yet. */
     public boolean isReconnecting() {
         return hasEnded && !suspension.isSuspended();
     }
@@ -233,10 +202,7 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
 
     private void markConnected() {
         hasEnded = false;
-        // a stream of the whole group has rare keep-alives, and the caller ends it if they stop
-        Duration quiet =
-                streamKind == StreamKind.OWN_STATE ? Duration.ofNanos(OwnState.REPEAT_NANOS) : Duration.ofMinutes(1);
-        connectedUntilNanos = timer.after(quiet.plus(RECONNECT_TIME));
+        connectedUntilNanos = timer.after(RECONNECT_TIME.plusNanos(OwnState.REPEAT_NANOS));
     }
 
     private void markFailing() {
@@ -244,9 +210,9 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     }
 
     /** Checks whether the stream lags behind a heartbeat. The parameters are explained at {@link StreamLag}. */
-    public void onHeartbeat(long view, long position, long intervalNanos) {
+    public void onHeartbeat(long position, long intervalNanos) {
         boolean wasIdle = isIdle();
-        lag.heardOf(view, position, intervalNanos, timer.now());
+        lag.heardOf(position, intervalNanos, timer.now());
         if (wasIdle && !isIdle()) {
             skipBackoff();
         }
@@ -269,53 +235,41 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     }
 
     /** Applies an event of the stream. Returns whether to keep reading. */
-    public boolean onEvent(GroupEvent event) {
+    public boolean onEvent(OwnState own) {
         if (!lifecycle.isIn(this)) {
             return false;
         }
         if (suspension.isSuspended() && lifecycle.slot().isCancelled()) {
             return false;
         }
-        GroupEventDecision decision = GroupEventDecision.of(event, incarnation, knownView);
-        if (!(decision instanceof GroupEventDecision.Gone)) {
-            suspension.onState(
-                    event.entry() == null
-                            ? OwnState.NEEDS_STREAM
-                            : event.entry().fingerprint(),
-                    timer.now());
+        OwnStateDecision decision = OwnStateDecision.of(own, incarnation, knownView);
+        if (!(decision instanceof OwnStateDecision.Gone)) {
+            suspension.onState(own.fingerprint(), timer.now());
         }
-
         switch (decision) {
-            case GroupEventDecision.Present present -> {
-                knownView = present.view();
-                fullViewNeeded = false;
-                onUpToDate(event.shards());
-                lifecycle.onView(event, settings.memberId().equals(present.leader()));
+            case OwnStateDecision.Present(ShardList list) -> {
+                knownView = own.view();
+                onUpToDate(list);
+                lifecycle.onState(own);
             }
-            case GroupEventDecision.Known _ -> onUpToDate(event.shards());
-            case GroupEventDecision.Gone gone -> {
+            case OwnStateDecision.Gone(String reason) -> {
                 // the agent may not have heard of the member's last entry
-                Optional.ofNullable(event.entry()).ifPresent(last -> member.onListed(last.drained()));
+                Optional.ofNullable(own.wasDrained()).ifPresent(member::onListed);
                 staysIdle = suspension.isIdle();
-                lifecycle.onRemoved(gone.view(), gone.reason());
+                lifecycle.onRemoved(own.view(), reason);
             }
-            case GroupEventDecision.Gap _ -> fullViewNeeded = true;
-            case GroupEventDecision.Outdated _ -> doubts++;
+            case OwnStateDecision.Outdated _ -> doubts++;
         }
-        return decision instanceof GroupEventDecision.Present || decision instanceof GroupEventDecision.Known;
+        return decision instanceof OwnStateDecision.Present;
     }
 
-    private void onUpToDate(@Nullable ShardList list) {
+    private void onUpToDate(ShardList list) {
         doubts = 0;
         isCurrent = true;
         staysIdle = false;
-        streamKind = list == null ? StreamKind.WHOLE_GROUP : StreamKind.OWN_STATE;
-        lag.reached(knownView, list == null ? 0 : list.position());
+        lag.reached(list.position());
         markConnected();
-        if (list != null) {
-            shards.slot().cancel();
-            shards.onList(list);
-        }
+        shards.onList(list);
         timer.signalChange();
     }
 

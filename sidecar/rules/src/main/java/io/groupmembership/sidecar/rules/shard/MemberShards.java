@@ -10,9 +10,7 @@ import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Goodbye;
 import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
-import io.groupmembership.sidecar.rules.timing.Backoff;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;
-import io.groupmembership.sidecar.rules.timing.RequestSlot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the application which shards it has, as the {@link Ownership} of the current incarnation decides. Once the
- * application has asked, it reports to the nodes. The member's lists of shards come with its state; older nodes send
- * them on a stream of their own.
+ * application has asked, it reports to the nodes. The member's lists of shards come with its state.
  */
 public final class MemberShards extends AgentContextSupport {
 
@@ -43,8 +40,6 @@ public final class MemberShards extends AgentContextSupport {
     private final LeaseRelease leaseRelease;
     private final ReaderRegistry readers;
     private final Runnable expectWork;
-    private final RequestSlot slot;
-    private final Backoff backoff;
     private final RequestRetrier<Report> reports;
     private final ShardFailureTracker failing;
     private Ownership ownership = new Ownership(0);
@@ -71,8 +66,6 @@ public final class MemberShards extends AgentContextSupport {
         this.leaseRelease = leaseRelease;
         this.readers = readers;
         this.expectWork = expectWork;
-        slot = new RequestSlot(timer);
-        backoff = Backoff.forRequests(factory.random());
         reports = new RequestRetrier<>(timer, log, factory.random(), watchedIncarnation, this::report);
         failing = new ShardFailureTracker(timer, () -> true);
         ownership.end();
@@ -100,8 +93,8 @@ public final class MemberShards extends AgentContextSupport {
     // ---- the nodes
 
     /**
-     * Sets an action that runs once, when shards are first requested. So members without shards need no thread and no
-     * stream for them.
+     * Sets an action that runs once, when shards are first requested. So members without shards need no thread
+     * for them.
      */
     public void onFirstRequest(Runnable action) {
         onFirstRequest = action;
@@ -165,29 +158,6 @@ public final class MemberShards extends AgentContextSupport {
                 .or(() -> unreported.map(_ -> new Report(list.capacity(), List.of(), unreported)));
     }
 
-    /** Returns the slot for the separate stream on which older nodes send shard lists. */
-    public RequestSlot slot() {
-        return slot;
-    }
-
-    /**
-     * Returns the given incarnation if its stream of lists should be opened now. Report the end of the stream to
-     * {@link #onStreamEnded}.
-     */
-    public Optional<Long> nextStream(Optional<Long> incarnation) {
-        return wasRequested && slot.isFree() ? slot.acquire(incarnation) : Optional.empty();
-    }
-
-    /** Applies a list from the separate stream. Returns whether to keep reading. */
-    public boolean onList(long incarnation, ShardList list) {
-        if (incarnation != member.snapshot().incarnation()) {
-            return false;
-        }
-        backoff.reset();
-        onList(list);
-        return true;
-    }
-
     public void onList(ShardList list) {
         ownership.listed(list);
         if (wasRequested && list.count() == 0 && !lacksShards) {
@@ -196,21 +166,6 @@ public final class MemberShards extends AgentContextSupport {
         }
         lacksShards = wasRequested && list.count() == 0;
         timer.signalChange();
-    }
-
-    /**
-     * Returns whether to try another node.
-     *
-     * @param moved whether the agent uses another node by now
-     */
-    public boolean onStreamEnded(Optional<String> failure, boolean moved) {
-        slot.release();
-        if (slot.isCancelled() || moved) {
-            return false;
-        }
-        failure.ifPresent(reason -> log.warnThrottled("can't follow the member's shards: " + reason));
-        slot.delayNext(backoff.next());
-        return true;
     }
 
     // ---- the application

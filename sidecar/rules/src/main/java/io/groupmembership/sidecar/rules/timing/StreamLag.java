@@ -8,8 +8,7 @@ import java.util.OptionalLong;
  * that of a quiet group, so the agent needs another sign that it is missing changes.
  *
  * <p>The rule: a stream of the member's {@link OwnState} is behind if a heartbeat has carried a later position at which
- * that state changed. Older nodes have neither such streams nor such heartbeats. With them, a later view number is the
- * sign. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a
+ * that state changed. Any stream may be behind if the lease has run out, because a removed member gets no heartbeats. If such a
  * stream brings nothing for one interval, or for a second if that is less, the agent moves. The time doubles with each
  * move that brings no view, so that slow nodes get the time to answer. Once a node has sent the own state of a member
  * without a lease, the agent stays there for eight seconds. Otherwise the agents that an overload has fenced would keep
@@ -19,21 +18,15 @@ import java.util.OptionalLong;
  */
 public class StreamLag {
     private static final long SECOND_NANOS = 1_000_000_000;
-    /** Eight seconds: less than the time between the keep-alives that a cut-off node of an older release sends. */
+    /** The agent gives a node eight seconds at most. */
     private static final int MAX_DOUBLINGS = 3;
     /** The time that a new member waits for its first lease before that counts as a sign. */
     private static final long FIRST_LEASE_NANOS = 5 * SECOND_NANOS;
 
-    private long knownView;
-    private long heardView;
-
-    /** The log position of the stream's last event; 0 if that event was about the whole group. */
+    /** The log position of the stream's last event; 0 before the first. */
     private long knownPosition;
 
     private long heardPosition;
-
-    /** The view number from heartbeats that have no position. */
-    private long bareView;
 
     private boolean expectsEvent;
     private long behindSinceNanos;
@@ -50,22 +43,15 @@ public class StreamLag {
         this.progressNanos = nowNanos;
     }
 
-    /** Records the view number of a heartbeat that has no position. */
-    public void heardOf(long view, long intervalNanos, long nowNanos) {
-        heardOf(view, 0, intervalNanos, nowNanos);
-    }
-
     /**
-     * @param position the log position of the last change of the member's state; 0 if this heartbeat does not say
+     * @param position the log position of the last change of the member's state
      * @param intervalNanos the time between heartbeats; 0 if this one does not say
      */
-    public void heardOf(long view, long position, long intervalNanos, long nowNanos) {
+    public void heardOf(long position, long intervalNanos, long nowNanos) {
         if (!isBehind()) {
             behindSinceNanos = nowNanos;
         }
-        heardView = Math.max(heardView, view);
         heardPosition = Math.max(heardPosition, position);
-        bareView = Math.max(bareView, position == 0 ? view : 0);
         if (intervalNanos > 0) {
             lagTimeoutNanos = Math.min(intervalNanos, SECOND_NANOS);
         }
@@ -85,18 +71,12 @@ public class StreamLag {
         restEndsNanos = OptionalLong.empty();
     }
 
-    /** Records that the stream has delivered a view of the whole group. */
-    public void reached(long view) {
-        reached(view, 0);
-    }
-
     /** Records that the stream has delivered the member's own state. */
-    public void reached(long view, long position) {
-        knownView = view;
+    public void reached(long position) {
         knownPosition = position;
         expectsEvent = false;
         moves = 0;
-        if (position != 0 && leaseEndsNanos - progressNanos <= 0 && restEndsNanos.isEmpty()) {
+        if (leaseEndsNanos - progressNanos <= 0 && restEndsNanos.isEmpty()) {
             restEndsNanos = OptionalLong.of(progressNanos + restNanos());
         }
     }
@@ -118,8 +98,7 @@ public class StreamLag {
 
     /** Whether a heartbeat has shown that changes are missing. */
     public boolean isBehind() {
-        return expectsEvent
-                || (knownPosition == 0 ? heardView > knownView : heardPosition > knownPosition || bareView > knownView);
+        return expectsEvent || heardPosition > knownPosition;
     }
 
     /** The time until the agent moves, unless something happens before; not positive if it should move now. */

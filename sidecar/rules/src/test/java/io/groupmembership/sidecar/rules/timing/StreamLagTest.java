@@ -34,27 +34,24 @@ class StreamLagTest {
 
     @Test
     void theMembersOwnStreamIsBehindOnlyIfItsStateHasChanged() {
-        lag.heardOf(9, 1, SECOND, 0);
-        assertThat(lag.isBehind()).as("a stream of views").isTrue();
-
-        lag.reached(4, 70);
-        lag.heardOf(10, 70, SECOND, 0);
+        lag.reached(70);
+        lag.heardOf(70, SECOND, 0);
         assertThat(lag.isBehind()).isFalse();
 
-        lag.heardOf(4, 71, 5 * SECOND, 10 * SECOND);
+        lag.heardOf(71, 5 * SECOND, 10 * SECOND);
         assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(SECOND);
-        lag.reached(4, 72);
+        lag.reached(72);
         assertThat(lag.isBehind()).isFalse();
     }
 
     @Test
     void aFencedMemberStaysForAWhileWithANodeThatHasSentItsState() {
         lag.progressed(101 * SECOND);
-        lag.reached(4, 70);
+        lag.reached(70);
         assertThat(lag.leftNanos(101 * SECOND)).isEqualTo(8 * SECOND);
 
         lag.progressed(106 * SECOND);
-        lag.reached(4, 70);
+        lag.reached(70);
         assertThat(lag.leftNanos(106 * SECOND)).as("the node may be cut off").isEqualTo(3 * SECOND);
 
         lag.leaseEndsAt(110 * SECOND, 107 * SECOND);
@@ -62,15 +59,7 @@ class StreamLagTest {
     }
 
     @Test
-    void withAnOlderMonitorAnyLaterViewMayHaveChangedTheMember() {
-        lag.reached(4, 70);
-        lag.heardOf(5, SECOND, 0);
-
-        assertThat(lag.isBehind()).isTrue();
-    }
-
-    @Test
-    void aLargeViewMayTakeItsTimeWhileBytesArrive() {
+    void aLargeStateMayTakeItsTimeWhileBytesArrive() {
         lag.heardOf(4, 5 * SECOND, 10 * SECOND);
         lag.progressed(20 * SECOND);
 
@@ -85,7 +74,7 @@ class StreamLagTest {
             assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(expected * SECOND);
         }
 
-        lag.reached(4);
+        lag.reached(5);
 
         assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(SECOND);
     }
