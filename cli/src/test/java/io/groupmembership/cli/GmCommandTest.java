@@ -255,7 +255,7 @@ final class GmCommandTest {
     private static CannedServer explaining(String notFound, String removal) {
         return new CannedServer(exchange -> {
             String path = exchange.getRequestURI().getPath();
-            if (path.equals("/v1/silent")) {
+            if (path.endsWith("/silent")) {
                 CannedServer.send(exchange, 200, "application/json", """
                     {"total":1,"members":[{"namespace":"default","group":"payments","memberId":"bb","incarnation":18,
                      "monitor":"node-1","missed":2,"misses":3}]}\
@@ -263,8 +263,7 @@ final class GmCommandTest {
                 return;
             }
             boolean asked = path.contains("/removals/");
-            // like an older node, it has no list of one group's silent members
-            int status = (asked && removal.isEmpty()) || path.endsWith("/silent") ? 404 : 200;
+            int status = asked && removal.isEmpty() ? 404 : 200;
             CannedServer.send(
                     exchange, status, "application/json", !asked ? VIEW : removal.isEmpty() ? notFound : removal);
         });

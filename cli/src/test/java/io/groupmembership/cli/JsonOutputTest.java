@@ -2,6 +2,7 @@ package io.groupmembership.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.protocol.Release;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -182,6 +183,13 @@ class JsonOutputTest {
         }
     }
 
+    @Test
+    void theVersionIsThatOfTheRelease() throws IOException {
+        try (CannedServer server = new CannedServer(JsonOutputTest::answer)) {
+            assertThat(JSON.readTree(run(server, "version -o json").out()).at("/version").asText()).isEqualTo(Release.VERSION);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "explain web in, /member/incarnation, 7",
@@ -193,8 +201,7 @@ class JsonOutputTest {
         "groups delete web, /group, web",
         "check, /ok, true",
         "check, /findings/4/message, namespace shop has 3 of its 4 groups",
-        "check, /findings/0/level, ok",
-        "version, /version, unpackaged"
+        "check, /findings/0/level, ok"
     })
     void theJsonHasTheAnswer(String line, String field, String value) throws IOException {
         try (CannedServer server = new CannedServer(JsonOutputTest::answer)) {

@@ -302,6 +302,7 @@ class WhileLeaderTest extends AgentProcesses {
     void aJobHoldsTheLeadAndReturnsItsOwnExitCode() throws Exception {
         int port = FreePorts.next();
         Process agent = standby("--or-skip --hold 1h --probe-listen 127.0.0.1:" + port, "exit 5");
+        view = 2; // the first event is of the join, so no record is needed
         lead();
         awaitSaid("stopped payments/a token 17");
         assertThat(status(port, "GET", "/leader")).isEqualTo(503);

@@ -24,7 +24,7 @@ final class CheckCommandTest {
                         + "\",\"address\":\"http://n\",\"udp\":\"n:1\",\"hashKey\":\"0\",\"role\":\"follower\",\"live\":"
                         + !part[0].endsWith("-") + ",\"members\":" + part[1] + "}")
                 .collect(Collectors.joining(","));
-        // as a node that is too old to list namespaces
+        // as for a caller who may not list namespaces
         return new CannedServer(exchange -> CannedServer.send(
                 exchange,
                 exchange.getRequestURI().getPath().equals("/v1/namespaces") ? 404 : 200,

@@ -75,7 +75,7 @@ final class CheckKubernetesCommandTest {
         answer("webhook", deployment(2));
         answer("get-mutatingwebhookconfiguration", "groupmembership LS0t");
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
-        answer("get-pods", "shop/web-0|groupmembership||web|web\nshop/web-1|istio-proxy groupmembership||web|web\n");
+        answer("get-pods", "shop/web-0|groupmembership||web|web|true\nshop/web-1|istio-proxy groupmembership||web|web|true\n");
         answer("get-events", "ReplicaSet|shop/web|exceeded quota\n");
         answer("get-groups.groupmembership.io", group("Empty", "NoPods", LONG_AGO));
         answer("get-validatingadmissionpolicybindings", "b/groupmembership-operator\nb/groupmembership-sharing\n");
@@ -83,7 +83,7 @@ final class CheckKubernetesCommandTest {
     }
 
     private static String group(String state, String reason, String since) {
-        return "shop/web\t" + state + "\t" + reason + " \t" + since + " \t\tthe details\n";
+        return "shop/web\t" + state + "\t" + reason + "\t" + since + "\t\tthe details\n";
     }
 
     @ParameterizedTest
@@ -166,6 +166,14 @@ final class CheckKubernetesCommandTest {
     }
 
     @Test
+    void anOldSidecarFailsTheCheck() throws IOException {
+        givenAHealthyInstallation();
+        answer("get-pods", "shop/web-0|groupmembership||web|web|true\nshop/web-1|groupmembership||web|web|\n");
+
+        assertThat(check().out()).contains("failed   the sidecar is of 0.5.0 or earlier in 1 pod: shop/web-1");
+    }
+
+    @Test
     void aDenialFailsTheCheckWhilePodsAreMissing() throws IOException {
         givenAHealthyInstallation();
         answer("get-events", "ReplicaSet|shop/web|admission webhook \"inject.groupmembership.io\" denied it\n");
@@ -196,10 +204,10 @@ final class CheckKubernetesCommandTest {
         answer("get-mutatingwebhookconfiguration", "groupmembership ");
         answer("get-groupmembershipclusters", cluster("False", "exceeded quota"));
         answer("get-pods", """
-                shop/web-0|groupmembership|ImagePullBackOff|web|web
-                shop/web-1|||web|
-                shop/web-2|other||web|
-                shop/web-3|groupmembership||other|web
+                shop/web-0|groupmembership|ImagePullBackOff|web|web|true
+                shop/web-1|||web||
+                shop/web-2|other||web||
+                shop/web-3|groupmembership||other|web|true
                 """);
         answer("get-events.v1.", """
                 shop/web-1|NotInjected|its port is closed
@@ -210,7 +218,7 @@ final class CheckKubernetesCommandTest {
         answer("get-deployments,statefulsets", "shop/web payments\nshop/mine \n");
         answer(
                 "get-groups.groupmembership.io",
-                "shop/web\tDegraded\t \t \tNetworkPolicy a.b blocks it. To allow that, run: this\t1 pod is out\n");
+                "shop/web\tDegraded\t\t\tNetworkPolicy a.b blocks it. To allow that, run: this\t1 pod is out\n");
 
         GmRun run = check();
 

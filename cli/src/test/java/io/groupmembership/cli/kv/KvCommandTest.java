@@ -197,13 +197,8 @@ final class KvCommandTest {
     }
 
     @Test
-    void aNodeThatDoesNotKnowTheConditionIsNotTakenForAMissingKey() {
-        try (CannedServer old = refusing(404, "not-found");
-                CannedServer current = refusing(404, "key-not-found")) {
-            GmRun run = GmRun.of(old.url(), "kv", "delete", "a", "--if-leader", "jobs:17");
-
-            assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
-            assertThat(run.err()).contains("too old for --if-leader");
+    void aConditionalDeletionReportsAMissingKey() {
+        try (CannedServer current = refusing(404, "key-not-found")) {
             assertThat(GmRun.of(current.url(), "kv", "delete", "a", "--if-leader", "jobs:17")
                             .exitCode())
                     .isEqualTo(ExitCode.NOT_FOUND);

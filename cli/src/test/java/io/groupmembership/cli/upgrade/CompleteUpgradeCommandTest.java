@@ -40,7 +40,7 @@ class CompleteUpgradeCommandTest {
     @CsvSource({
         "409, node-2 holds the cluster, node-2 holds the cluster",
         "503, node-2 does not answer, node-2 does not answer",
-        "404, this path does not exist, runs a release that is too old"
+        "404, this path does not exist, is not the admin port"
     })
     void itSaysWhatIsInTheWay(int status, String detail, String words) {
         try (CannedServer node = CannedServer.problem(status, detail)) {

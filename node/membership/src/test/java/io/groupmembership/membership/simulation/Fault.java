@@ -55,7 +55,7 @@ record Fault(Kind kind, long atMillis, long seed) {
             case COMMANDS -> simulation.hasCommands = true;
             case STANDBY_CHECKS -> simulation.hasStandbyChecks = true;
             case CURRENT_AGENTS -> {} // read from the plan, because it sets the nodes' timing
-            case IDLE_MEMBERS -> {} // read from the plan
+            case IDLE_MEMBERS, KEEP_TOKENS -> {} // read from the plan
             case BRIEFLY_SILENCE_MEMBER -> ofMembers.silenceBriefly();
             case SEAT_THE_SUSPECTED -> ofMembers.seatTheSuspected();
             case CUT_SEATS -> ofMembers.cutSeats();
@@ -160,6 +160,8 @@ record Fault(Kind kind, long atMillis, long seed) {
         RESTART_APPLICATION,
         ACKNOWLEDGE_UNASKED,
         FORCED_RECOVERY,
+        /** A forced recovery has its first form, which old logs contain. */
+        KEEP_TOKENS,
         RESTORE,
         COMMANDS,
         STANDBY_CHECKS,

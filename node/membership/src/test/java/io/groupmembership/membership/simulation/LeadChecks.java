@@ -132,6 +132,11 @@ final class LeadChecks {
         }
     }
 
+    /** A recovery in the first form keeps the tokens in its views. */
+    void forgetOrders() {
+        latestOrders.clear();
+    }
+
     /** At the end, a group whose member has a lease and may lead has an application that knows that it leads. */
     void checkFinalState(MembershipState state) {
         if (simulation.hasChoices) {

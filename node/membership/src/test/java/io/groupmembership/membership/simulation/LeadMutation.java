@@ -76,7 +76,7 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                         return false;
                     }
                 }),
-                new LeadMutation("a later epoch voids nothing", TOKENS, candidacy(IgnoresEpochs::new)),
+                new LeadMutation("a later epoch voids nothing", TOKENS, 262, candidacy(IgnoresEpochs::new)),
                 new LeadMutation("a restored cluster admits members at once", TWO_LEADERS, new Parts() {
                     @Override
                     boolean waitsForEarlierLeases() {

@@ -88,7 +88,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         SplittableRandom random = new SplittableRandom(seed);
         Plan usual = ofLead(seed);
         List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.COMMANDS, 0, 0)));
-        faults.addAll(usual.faults);
+        usual.faults.stream().filter(fault -> fault.kind() != Fault.Kind.KEEP_TOKENS).forEach(faults::add);
         for (int i = random.nextInt(2, 12); i > 0; i--) {
             Fault.Kind kind = Fault.OF_COMMANDS.get(random.nextInt(Fault.OF_COMMANDS.size()));
             faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
@@ -165,6 +165,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
 
     private static Plan withShards(Plan usual, SplittableRandom random) {
         List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.removeIf(fault -> fault.kind() == Fault.Kind.KEEP_TOKENS);
         faults.add(1, new Fault(Fault.Kind.SHARDS, 0, 0));
         faults.add(new Fault(Fault.Kind.RESIZE, random.nextLong(2_000, 7_000), random.nextLong()));
         for (int i = random.nextInt(4, 20); i > 0; i--) {
@@ -186,7 +187,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             default -> ofShards(seed);
         };
         List<Fault> faults = new ArrayList<>(usual.faults);
-        faults.removeIf(fault -> List.of(Fault.Kind.RESTORE, Fault.Kind.FORCED_RECOVERY)
+        faults.removeIf(fault -> List.of(Fault.Kind.KEEP_TOKENS, Fault.Kind.RESTORE, Fault.Kind.FORCED_RECOVERY)
                 .contains(fault.kind()));
         faults.add(new Fault(Fault.Kind.MIXED, 0, 0));
         long _ = random.nextLong(); // keeps the schedules of known seeds
@@ -236,6 +237,7 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
             default -> ofLead(seed);
         };
         List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.removeIf(fault -> fault.kind() == Fault.Kind.KEEP_TOKENS);
         faults.add(new Fault(Fault.Kind.CHOICES, 0, 0));
         for (int i = random.nextInt(0, 10); i > 0; i--) {
             faults.add(new Fault(Fault.Kind.MOVE_LEAD, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));
@@ -354,10 +356,11 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return hasCurrentAgents() ? SEAT_POLICIES : POLICIES;
     }
 
-    /** A forced recovery among faults of the lead. */
+    /** A forced recovery that keeps members and their tokens. */
     private static Plan ofRecovery(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Fault> faults = leadFaults(random, Fault.OF_LEADERS);
+        faults.add(new Fault(Fault.Kind.KEEP_TOKENS, 0, 0));
         faults.add(new Fault(Fault.Kind.FORCED_RECOVERY, random.nextLong(10_000, 30_000), random.nextLong()));
         return of(seed).with(faults).with(Ending.ALL_IS_WELL);
     }

@@ -38,7 +38,11 @@ final class RecoveryFaults extends Faults {
                     survivor.state.longestHeldLeaseMillis(),
                     simulation.plan.policy().leaseMillis());
             world.after(leaseMillis * World.MILLI, () -> {
-                append(new Command.Recover(EPOCH, proven, simulation.parts.recoveryRenewsTokens()));
+                boolean renews = simulation.plan.faults().stream().noneMatch(one -> one.kind() == Fault.Kind.KEEP_TOKENS);
+                if (!renews) {
+                    simulation.leadChecks.forgetOrders();
+                }
+                append(new Command.Recover(EPOCH, proven, renews && simulation.parts.recoveryRenewsTokens()));
                 begin();
             });
         });

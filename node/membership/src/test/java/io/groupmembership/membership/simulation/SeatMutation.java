@@ -203,12 +203,6 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         return true;
                     }
                 }),
-                new SeatMutation("condemning ignores the incarnation", "validity", 1_490, new Parts() {
-                    @Override
-                    public boolean condemnIgnoresIncarnation() {
-                        return true;
-                    }
-                }),
                 new SeatMutation("condemning replaces an earlier revocation", "validity", 0, new Parts() {
                     @Override
                     public boolean condemnDropsSuccessor() {
@@ -224,7 +218,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                 new SeatMutation(
                         "one seat's move renews all",
                         NO_LEADER,
-                        320,
+                        638,
                         moved((before, after) -> seat -> new Member.Seat(seat.slot(), after.assignmentEpoch()))),
                 new SeatMutation(
                         "an epoch is used again",

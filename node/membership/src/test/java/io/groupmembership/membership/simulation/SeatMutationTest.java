@@ -2,6 +2,8 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.groupmembership.membership.Command;
+import org.junit.jupiter.api.Test;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,5 +27,25 @@ class SeatMutationTest {
                                 .filter(violation -> violation.startsWith(mutation.property()))
                                 .isPresent()))
                 .isTrue();
+    }
+
+    /** A drawn schedule rarely delays the command until the member has joined again. */
+    @Test
+    void condemningAnEarlierIncarnationSparesThePresentOne() {
+        Parts mutation = new Parts() {
+            @Override
+            public boolean condemnIgnoresIncarnation() {
+                return true;
+            }
+        };
+        Scenario.check(Plan.SEAT_POLICIES.getFirst(), mutation, group -> {
+            Agent agent = group.joinApplication("a");
+            group.run(5);
+            long earlier = group.member(agent).incarnation() - 1;
+
+            group.propose(new Command.RevokeSuspected(List.of(new Command.SuspectedMember(Faults.PAYMENTS, "a", earlier))));
+
+            group.run(5);
+        });
     }
 }

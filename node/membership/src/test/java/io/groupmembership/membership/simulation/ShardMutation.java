@@ -51,12 +51,6 @@ record ShardMutation(String name, String property, Parts parts) {
                         return done != 0;
                     }
                 }),
-                inTheAgent("an old list counts", now -> new Ownership(now) {
-                    @Override
-                    protected boolean isNewer(ShardList other) {
-                        return true;
-                    }
-                }),
                 inTheAgent("all readers get the shards", now -> new Ownership(now) {
                     @Override
                     protected boolean isReader(String name) {

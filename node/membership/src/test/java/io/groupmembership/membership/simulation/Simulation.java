@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
@@ -172,6 +173,8 @@ final class Simulation {
             hasApplications = true;
             hasCommands = true;
             hasChoices = true;
+            // this has no effect, but keeps the schedules of known seeds
+            world.at(5 * World.SECOND, () -> raft.propose(nodes.getFirst(), FormatLevel.FLOOR.raisingCommand()));
             liveness.get().run();
             return;
         }

@@ -128,7 +128,7 @@ public final class WatchServer implements AutoCloseable {
         }
     }
 
-    /** Gives shop/orders this many shards. Until then, the node is too old for shards. */
+    /** Gives shop/orders this many shards. */
     public void setShards(int count) {
         shards = OptionalInt.of(count);
     }

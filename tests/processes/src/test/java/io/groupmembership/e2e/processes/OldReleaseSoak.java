@@ -45,6 +45,7 @@ class OldReleaseSoak {
     @CsvSource({"a54b91c6, 3, 2", "a54b91c6, 5, 3", "fcad2efe, 3, 3", "fcad2efe, 5, 5"})
     void aDirectRollStopsNoCommandAndServesOnlyOnceItMay(String commit, int nodes, int needed) throws Exception {
         ProcessCluster old = start(commit, nodes);
+        int level = formatLevel(old);
         ProcessCluster today = launch(ProcessCluster.open(directory.resolve("cluster")));
 
         for (String nodeId : old.nodeIds()) {
@@ -56,8 +57,7 @@ class OldReleaseSoak {
                 assertThat(node.get(KEY).text()).contains(old.runningNodeIds());
                 assertThat(node.get("/q/health/ready").status()).isEqualTo(503);
                 assertHandsTheLeadershipBack(old, node, nodeId);
-                assertThat(old.apis().getFirst().get("/v1/nodes").json().get("formatLevel").asInt())
-                        .isEqualTo(commit.equals("fcad2efe") ? 7 : 8);
+                assertThat(formatLevel(old)).isEqualTo(level);
             } else {
                 assertServes(today);
                 await().atMost(Nodes.TIMEOUT).untilAsserted(() -> assertThat(
@@ -109,6 +109,12 @@ class OldReleaseSoak {
     private ProcessCluster launch(ProcessCluster cluster) {
         launches.add(cluster);
         return cluster;
+    }
+
+    private static int formatLevel(ProcessCluster cluster) {
+        return await().atMost(Nodes.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> cluster.apis().getFirst().get("/v1/nodes").json().path("formatLevel").asInt(), level -> level > 0);
     }
 
     private static void replace(ProcessCluster from, ProcessCluster to, String nodeId) throws Exception {

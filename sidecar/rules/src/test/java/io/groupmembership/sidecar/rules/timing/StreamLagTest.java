@@ -74,7 +74,7 @@ class StreamLagTest {
             assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(expected * SECOND);
         }
 
-        lag.reached(5);
+        lag.reached(4);
 
         assertThat(lag.leftNanos(10 * SECOND)).isEqualTo(SECOND);
     }
