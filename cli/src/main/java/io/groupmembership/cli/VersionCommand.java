@@ -1,7 +1,7 @@
 package io.groupmembership.cli;
 
-import io.groupmembership.protocol.Release;
 import io.groupmembership.cli.show.OutputOption;
+import io.groupmembership.protocol.Release;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

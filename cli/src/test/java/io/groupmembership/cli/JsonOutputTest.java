@@ -2,11 +2,11 @@ package io.groupmembership.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.protocol.Release;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
+import io.groupmembership.protocol.Release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -186,7 +186,10 @@ class JsonOutputTest {
     @Test
     void theVersionIsThatOfTheRelease() throws IOException {
         try (CannedServer server = new CannedServer(JsonOutputTest::answer)) {
-            assertThat(JSON.readTree(run(server, "version -o json").out()).at("/version").asText()).isEqualTo(Release.VERSION);
+            assertThat(JSON.readTree(run(server, "version -o json").out())
+                            .at("/version")
+                            .asText())
+                    .isEqualTo(Release.VERSION);
         }
     }
 

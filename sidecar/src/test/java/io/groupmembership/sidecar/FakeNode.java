@@ -1,6 +1,5 @@
 package io.groupmembership.sidecar;
 
-import io.groupmembership.protocol.lease.OwnState;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -9,6 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.heartbeat.RequestProof;
+import io.groupmembership.protocol.lease.OwnState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -195,13 +195,16 @@ public final class FakeNode implements AutoCloseable {
     public static String ownState(long view, boolean leads, boolean drained, boolean ready, long leadOrder) {
         return """
                 {"view":%d,"incarnation":17,"leads":%s,"drained":%s,"ready":%s,"leadOrder":%d,"later":[{}],"reason":null,\
-                "shards":{"position":%d,"count":0,"capacity":0,"kept":[],"recalled":[]}}"""
-                .formatted(view, leads, drained, ready, leadOrder, 10 * view);
+                "shards":{"position":%d,"count":0,"capacity":0,"kept":[],"recalled":[]}}""".formatted(view, leads, drained, ready, leadOrder, 10 * view);
     }
 
     /** Says that the member is not in this view. */
     public void absent(long view, @Nullable String reason) {
-        event(OwnState.EVENT, 0, "{\"view\":%d,\"incarnation\":0,\"reason\":%s}".formatted(view, reason == null ? null : '"' + reason + '"'));
+        event(
+                OwnState.EVENT,
+                0,
+                "{\"view\":%d,\"incarnation\":0,\"reason\":%s}"
+                        .formatted(view, reason == null ? null : '"' + reason + '"'));
     }
 
     public static String view(long view, String leader, String memberId, long incarnation) {

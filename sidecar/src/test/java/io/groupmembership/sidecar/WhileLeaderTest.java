@@ -3,7 +3,6 @@ package io.groupmembership.sidecar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.sidecar.FakeNode.Answer;
 import io.groupmembership.sidecar.FakeNode.Seen;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code --while-leader} and {@code --check}, with real commands and signals. */
@@ -260,7 +260,8 @@ class WhileLeaderTest extends AgentProcesses {
     /** The member joins in view 3, and its first event is of view 9. */
     @ParameterizedTest
     @CsvSource({"9, 75, ''", "3, 0, ran"})
-    void aJobIsSkippedIfTheRecordShowsThatAnotherMemberHasLedSinceItsJoin(long handoverView, int code, String output) throws Exception {
+    void aJobIsSkippedIfTheRecordShowsThatAnotherMemberHasLedSinceItsJoin(long handoverView, int code, String output)
+            throws Exception {
         node.view("""
                 {"recorded":true,"terms":[{"memberId":"a","token":17,"view":%d,"end":null},\
                 {"memberId":"b","token":16,"view":null,"end":{"view":%1$d,"reason":"left"}}]}""".formatted(handoverView));
@@ -281,7 +282,10 @@ class WhileLeaderTest extends AgentProcesses {
 
         lead();
 
-        await().until(() -> node.seen("GET").stream().filter(get -> get.path().contains("/leaders")).count() > 1);
+        await().until(() -> node.seen("GET").stream()
+                        .filter(get -> get.path().contains("/leaders"))
+                        .count()
+                > 1);
         signal(agent, "TERM");
         assertThat(exitCode(agent)).isEqualTo(143);
         assertThat(stdout().afterExit()).isEmpty();

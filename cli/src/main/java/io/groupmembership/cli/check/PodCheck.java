@@ -44,13 +44,15 @@ final class PodCheck {
      * @param joins the group that its sidecar joins
      * @param isCurrent whether a webhook of 0.6.0 or later has injected its sidecar
      */
-    private record Pod(String name, boolean hasSidecar, String waitsFor, String label, String joins, boolean isCurrent) {
+    private record Pod(
+            String name, boolean hasSidecar, String waitsFor, String label, String joins, boolean isCurrent) {
         private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
                 + "|{.spec.initContainers[*].name}|{.status.initContainerStatuses[*].state.waiting.reason}"
                 + " {.status.containerStatuses[*].state.waiting.reason}"
                 + "|{.metadata.labels.groupmembership\\.io/group}"
                 + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
-                + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GROUPMEMBERSHIP_INJECTED\")].value}"
+                + "|{.spec.initContainers[?(@.name==\"" + SIDECAR
+                + "\")].env[?(@.name==\"GROUPMEMBERSHIP_INJECTED\")].value}"
                 + "{\"\\n\"}{end}";
 
         static Pod parse(String line) {

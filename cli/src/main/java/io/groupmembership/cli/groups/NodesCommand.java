@@ -1,6 +1,5 @@
 package io.groupmembership.cli.groups;
 
-import java.util.Objects;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
@@ -13,6 +12,7 @@ import io.groupmembership.protocol.api.MonitoredMembers;
 import io.groupmembership.protocol.api.Nodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -25,7 +25,16 @@ final class AddressCheckTest {
 
     private static Nodes.Node reported(int number, String host) {
         return new Nodes.Node(
-                "node-" + number, "http://" + host + ":7700", host + ":7730", "0", "follower", true, 0, null, null, null);
+                "node-" + number,
+                "http://" + host + ":7700",
+                host + ":7730",
+                "0",
+                "follower",
+                true,
+                0,
+                null,
+                null,
+                null);
     }
 
     private static RaftState state(RaftState.Peer self, List<RaftState.Peer> peers) {

@@ -75,7 +75,9 @@ final class CheckKubernetesCommandTest {
         answer("webhook", deployment(2));
         answer("get-mutatingwebhookconfiguration", "groupmembership LS0t");
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
-        answer("get-pods", "shop/web-0|groupmembership||web|web|true\nshop/web-1|istio-proxy groupmembership||web|web|true\n");
+        answer(
+                "get-pods",
+                "shop/web-0|groupmembership||web|web|true\nshop/web-1|istio-proxy groupmembership||web|web|true\n");
         answer("get-events", "ReplicaSet|shop/web|exceeded quota\n");
         answer("get-groups.groupmembership.io", group("Empty", "NoPods", LONG_AGO));
         answer("get-validatingadmissionpolicybindings", "b/groupmembership-operator\nb/groupmembership-sharing\n");

@@ -159,7 +159,8 @@ public final class KeyValues {
                     calls.send(Request.get(namespacePath + "/kv?values=true&prefix=" + prefix + "&after=" + after)));
             Keys page = answer.json(Keys.class);
             for (Keys.Key key : page.keys()) {
-                byte[] value = key.content().orElseThrow(() -> new IOException(answer.server() + " has listed a key without its value"));
+                byte[] value = key.content()
+                        .orElseThrow(() -> new IOException(answer.server() + " has listed a key without its value"));
                 entries.add(new Entry(key.key(), value, key.version()));
                 after = key.key();
             }

@@ -18,7 +18,9 @@ public record FormatSupport(int known, OptionalInt heldAt, boolean addsPeer, Opt
     public static FormatSupport ofThisRelease(OptionalInt heldAt) {
         return new FormatSupport(
                 FormatLevel.LATEST.number(),
-                heldAt.stream().map(level -> Math.max(level, FormatLevel.FLOOR.number())).findAny(),
+                heldAt.stream()
+                        .map(level -> Math.max(level, FormatLevel.FLOOR.number()))
+                        .findAny(),
                 false,
                 Optional.of(Release.VERSION));
     }

@@ -1,9 +1,9 @@
 package io.groupmembership.node.access;
 
-import java.util.function.Predicate;
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One HTTP method and path that a port serves, with the right that it needs.
@@ -34,7 +34,14 @@ public record Operation(
     }
 
     Operation or(String parameter, String otherVerb, String otherResource) {
-        return new Operation(method, template, verb, resource, nameOf, open, Optional.of(new Variant(parameter, otherVerb, otherResource)));
+        return new Operation(
+                method,
+                template,
+                verb,
+                resource,
+                nameOf,
+                open,
+                Optional.of(new Variant(parameter, otherVerb, otherResource)));
     }
 
     static List<String> segments(String path) {

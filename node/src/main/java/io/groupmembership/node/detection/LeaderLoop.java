@@ -127,7 +127,10 @@ public final class LeaderLoop implements AutoCloseable {
             if (result instanceof Result.Joins joins
                     && joins.results().getFirst() instanceof Result.Joined joined
                     && joined.created()) {
-                LOG.info("{}/{} answers again and has rejoined", kept.group(), kept.spec().memberId());
+                LOG.info(
+                        "{}/{} answers again and has rejoined",
+                        kept.group(),
+                        kept.spec().memberId());
             }
         }
 

@@ -1,6 +1,5 @@
 package io.groupmembership.node.http;
 
-import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.http.auth.AccessGuard;
 import io.groupmembership.node.http.body.BodyCollector;
@@ -16,6 +15,7 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.api.RaftState;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -98,9 +98,10 @@ public class RequestGate {
         } else if (!replica.servesClients() && isApi(http) && !isRaftState(http)) {
             ProblemResponses.send(
                     http,
-                    Problems.unavailable(Optional.ofNullable(replica.status().state().stall())
-                            .map(RaftState.Stall::reason)
-                            .orElse("the cluster is being formed or recovered: this node can't answer yet")));
+                    Problems.unavailable(
+                            Optional.ofNullable(replica.status().state().stall())
+                                    .map(RaftState.Stall::reason)
+                                    .orElse("the cluster is being formed or recovered: this node can't answer yet")));
         } else {
             BodyCollector.reserve(http, quotaFor(http.request()), Limits.BODY_BYTES);
         }

@@ -1,10 +1,10 @@
 package io.groupmembership.node.metrics;
 
-import io.micrometer.core.instrument.config.MeterFilterReply;
 import io.groupmembership.node.access.Operations;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.config.MeterFilterReply;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.groupmembership.node.metrics;
 
-import io.groupmembership.protocol.Release;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.groups.JsonBodyEncoder;
@@ -9,6 +8,7 @@ import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.replica.RaftStatus;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.watch.WatchStats;
+import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerId;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -1,26 +1,27 @@
 package io.groupmembership.node.raft;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListSet;
 import io.groupmembership.node.dns.RememberingResolver;
 import io.groupmembership.node.raft.budget.NodeCapacity;
 import io.groupmembership.node.raft.budget.StateBudget;
+import io.groupmembership.node.raft.progress.OldPeerException;
 import io.groupmembership.node.raft.ratis.InboundReachability;
 import io.groupmembership.node.raft.ratis.PatchedServerRpc;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Periodically asks every node how much state it can hold, and passes the answers to the {@link StateBudget}. The
@@ -57,7 +58,8 @@ final class CapacityPoller implements Runnable {
     public void run() {
         Collection<RaftPeer> peers = division.getRaftConf().getAllPeers();
         rememberAddresses(peers);
-        Set<String> nodeIds = peers.stream().map(peer -> RaftPeers.nodeId(peer.getId())).collect(Collectors.toSet());
+        Set<String> nodeIds =
+                peers.stream().map(peer -> RaftPeers.nodeId(peer.getId())).collect(Collectors.toSet());
         budget.setNodes(nodeIds);
         oldNodes.retainAll(nodeIds);
         budget.setCapacity(RaftPeers.nodeId(division.getId()), NodeCapacity.ofThisNode(volume));

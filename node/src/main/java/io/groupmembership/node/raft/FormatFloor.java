@@ -62,7 +62,10 @@ final class FormatFloor {
 
     /** Before the first decision, the level alone counts, so that a node without a majority can serve stale reads. */
     boolean isOpen() {
-        if (!hasLevel && replica.tryRead(MembershipState::level).filter(FormatFloor::isEnough).isPresent()) {
+        if (!hasLevel
+                && replica.tryRead(MembershipState::level)
+                        .filter(FormatFloor::isEnough)
+                        .isPresent()) {
             hasLevel = true;
         }
         return hasLevel && obstacle.isEmpty();
@@ -110,7 +113,9 @@ final class FormatFloor {
                 .thenApply(_ -> FloorDecision.of(
                         level,
                         answers.entrySet().stream()
-                                .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().join()))));
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey,
+                                        answer -> answer.getValue().join()))));
     }
 
     /** Completes with whether the floor is open. */
@@ -134,7 +139,8 @@ final class FormatFloor {
     private void block(String reason) {
         if (!obstacle.map(Obstacle::reason).equals(Optional.of(reason))) {
             LOG.warn(reason);
-            obstacle = Optional.of(new Obstacle(reason, obstacle.map(Obstacle::sinceNanos).orElseGet(System::nanoTime)));
+            obstacle = Optional.of(
+                    new Obstacle(reason, obstacle.map(Obstacle::sinceNanos).orElseGet(System::nanoTime)));
         }
     }
 

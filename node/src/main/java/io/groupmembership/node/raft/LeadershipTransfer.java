@@ -1,20 +1,20 @@
 package io.groupmembership.node.raft;
 
-import org.apache.ratis.protocol.RaftPeer;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.List;
 import io.groupmembership.node.raft.ratis.FailedTransferPatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
@@ -62,7 +62,8 @@ public final class LeadershipTransfer {
         String nodeId = nodeIds.get(ThreadLocalRandom.current().nextInt(nodeIds.size()));
         Optional<RaftPeerId> target = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
-                .filter(peer -> division.getInfo().isLeader() && RaftPeers.nodeId(peer).equals(nodeId))
+                .filter(peer ->
+                        division.getInfo().isLeader() && RaftPeers.nodeId(peer).equals(nodeId))
                 .findFirst();
         try {
             if (target.isPresent()) {

@@ -3,6 +3,7 @@ package io.groupmembership.node.raft;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.wire.CorruptDataException;
+import io.groupmembership.node.raft.progress.OldPeerException;
 import io.groupmembership.node.raft.ratis.FirstAnswerTimeout;
 import io.groupmembership.node.raft.ratis.LogPositionService;
 import io.groupmembership.node.raft.ratis.RecipientPatch;

@@ -2,6 +2,7 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
+import io.groupmembership.node.raft.progress.OldPeerException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

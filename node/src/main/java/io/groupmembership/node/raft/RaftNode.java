@@ -133,7 +133,8 @@ public final class RaftNode implements Replica {
     private final FormatFloor floor = new FormatFloor(
             this,
             request -> requireStarted().commit.submit(request),
-            oldNodes -> LeadershipTransfer.transferToOneOf(oldNodes, requireStarted().server, requireStarted().division),
+            oldNodes ->
+                    LeadershipTransfer.transferToOneOf(oldNodes, requireStarted().server, requireStarted().division),
             scheduler);
     private final ProgressWatchdog watchdog = new ProgressWatchdog();
     private final long leaderOrigin = new SecureRandom().nextLong();
@@ -289,13 +290,11 @@ public final class RaftNode implements Replica {
         mailbox.connect(new PeerMessageSender(division, client, reconnector, mailbox::deliver));
         PeerConditions conditions =
                 new PeerConditions(division, positions::request, positions::sendPadding, reconnector);
-        CapacityPoller capacities = new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability);
+        CapacityPoller capacities =
+                new CapacityPoller(division, positions, identity.dataDirectory(), budget, reachability);
         running = new ServerParts(server, division, sender, commit, positions, reads, conditions, capacities);
         watchdog.start(division, conditions, this::startingNanos, () -> LeadershipTransfer.stepDown(server, division));
-        PeriodicJobs.schedule(
-                checks,
-                Duration.ZERO,
-                CapacityPoller.PERIOD, capacities);
+        PeriodicJobs.schedule(checks, Duration.ZERO, CapacityPoller.PERIOD, capacities);
         PeriodicJobs.schedule(
                 checks,
                 ThreadSupervisor.PERIOD,

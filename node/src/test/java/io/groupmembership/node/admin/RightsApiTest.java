@@ -200,7 +200,9 @@ class RightsApiTest {
                     // a join is decided when its body is read, and these requests have none
                     case MEMBER ->
                         path.matches(GROUP + "/(members(:batch)?|members/pod-1.*|removals/pod-1)")
-                        || (path.equals(GROUP + "/leaders") && call.method.equals("GET") && call.query.contains("brief=true"))
+                                || (path.equals(GROUP + "/leaders")
+                                        && call.method.equals("GET")
+                                        && call.query.contains("brief=true"))
                                 || (call.reads()
                                         && path.matches(
                                                 GROUP + "(/policy|/shards|/silent|/problems|/drains|/prometheus)?"));

@@ -6,9 +6,9 @@ import static org.hamcrest.Matchers.endsWith;
 import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.nullValue;
 
-import io.groupmembership.protocol.Release;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.protocol.Release;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
@@ -92,7 +92,19 @@ class FormatLevelApiTest {
 
     private static ValidatableResponse joinWithStandbyCheck() {
         return given().contentType("application/json")
-                .body(Map.of("memberId", "a", "address", "10.0.0.1:7000", "heartbeat", "udp", "instance", UUID.randomUUID().toString(), "standby", true, "fit", false))
+                .body(Map.of(
+                        "memberId",
+                        "a",
+                        "address",
+                        "10.0.0.1:7000",
+                        "heartbeat",
+                        "udp",
+                        "instance",
+                        UUID.randomUUID().toString(),
+                        "standby",
+                        true,
+                        "fit",
+                        false))
                 .post(MEMBERS)
                 .then();
     }

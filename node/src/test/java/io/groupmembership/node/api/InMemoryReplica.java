@@ -1,11 +1,11 @@
 package io.groupmembership.node.api;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventBuffer;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.NodeRecord;
@@ -102,13 +102,14 @@ public class InMemoryReplica implements Replica, RaftAdministration {
     }
 
     private void register() {
-        apply(List.of(new CommandRequest(
-                Optional.empty(),
-                new Command.NodeUp(
-                        "node-1",
-                        "http://127.0.0.1:7701",
-                        "127.0.0.1:7731",
-                        NodeRecord.hashKey("node-1", "http://127.0.0.1:7701", "test"))),
+        apply(List.of(
+                new CommandRequest(
+                        Optional.empty(),
+                        new Command.NodeUp(
+                                "node-1",
+                                "http://127.0.0.1:7701",
+                                "127.0.0.1:7731",
+                                NodeRecord.hashKey("node-1", "http://127.0.0.1:7701", "test"))),
                 new CommandRequest(Optional.empty(), firstLevel.raisingCommand())));
     }
 

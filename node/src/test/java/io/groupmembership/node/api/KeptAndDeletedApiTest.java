@@ -131,7 +131,6 @@ class KeptAndDeletedApiTest {
         join(false, "1");
         delete().statusCode(409).body("type", endsWith(":group-not-empty")).body("detail", containsString("1 member"));
         leave();
-
     }
 
     @Test

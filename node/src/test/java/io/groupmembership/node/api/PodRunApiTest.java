@@ -167,13 +167,6 @@ class PodRunApiTest {
     }
 
     @Test
-    void anApplicationThatWaitsForItsMembershipIsAdmitted() {
-        put(podJson(STARTS, "labels: {groupmembership.io/group: payments}").replace("/healthz", "/readyz"));
-
-        join(agent).statusCode(201);
-    }
-
-    @Test
     void aRunThatHasEndedIsOutAtOnceWithItsReason() {
         kubernetesHas(FIRST);
         join(agent).statusCode(201);

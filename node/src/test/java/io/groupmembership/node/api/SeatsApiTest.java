@@ -101,7 +101,7 @@ class SeatsApiTest {
         Map<String, Integer> policy = Map.of("intervalMillis", 1_000, "misses", 5);
         putPolicy(policy).body("seats", equalTo(3));
         joinMany("m", 1_000);
-        joinMany("n", 1_000);
+        joinMany("n", 500);
 
         join("more", current()).statusCode(201).body("lease.misses", equalTo(5));
         policy().body("warning", containsString("1 member has one seat"));

@@ -2,15 +2,15 @@ package io.groupmembership.node.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.Evidence;
-import io.groupmembership.membership.LeaveReason;
-import io.groupmembership.membership.Member;
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.EventSink;
+import io.groupmembership.membership.Evidence;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.LogEntry;
+import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.detection.MonitoredMember;
 import io.groupmembership.membership.peers.PeerMessage;

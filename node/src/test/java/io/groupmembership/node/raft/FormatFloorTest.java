@@ -2,6 +2,7 @@ package io.groupmembership.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
@@ -33,7 +34,8 @@ class FormatFloorTest {
         @Override
         public Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration timeout) {
             return answers.entrySet().stream()
-                    .collect(Collectors.toMap(Map.Entry::getKey, one -> CompletableFuture.completedFuture(one.getValue())));
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, one -> CompletableFuture.completedFuture(one.getValue())));
         }
     };
 
@@ -49,24 +51,41 @@ class FormatFloorTest {
     private static Map<String, Optional<FormatSupport>> answers(String nodes) {
         Map<String, Optional<FormatSupport>> answers = new TreeMap<>();
         for (char node : nodes.toCharArray()) {
-            answers.put("node-" + (answers.size() + 1), switch (node) {
-                case '-' -> Optional.empty();
-                case 'h' -> Optional.of(new FormatSupport(9, OptionalInt.of(1), false, Optional.of("0.6.0")));
-                case '9' -> Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty()));
-                default -> Optional.of(FormatSupport.ofOldRelease(node - '0'));
-            });
+            answers.put(
+                    "node-" + (answers.size() + 1),
+                    switch (node) {
+                        case '-' -> Optional.empty();
+                        case 'h' -> Optional.of(new FormatSupport(9, OptionalInt.of(1), false, Optional.of("0.6.0")));
+                        case '9' -> Optional.of(FormatSupport.ofThisRelease(OptionalInt.empty()));
+                        default -> Optional.of(FormatSupport.ofOldRelease(node - '0'));
+                    });
         }
         return answers;
     }
 
     @ParameterizedTest
     @CsvSource({
-        "1, 9, Serve", "1, 99-, Serve", "1, 9hh, Serve", "7, 998, Serve", "8, 997, Serve", "7, 99988, Serve",
-        "8, 9--, AskAgain", "8, 99---, AskAgain", "8, 9-, AskAgain", "8, '', AskAgain",
-        "8, 988, Blocked", "7, 988, Blocked", "8, 98-, Blocked", "8, 99888, Blocked", "7, 997, Blocked", "1, 999-1, Blocked"
+        "1, 9, Serve",
+        "1, 99-, Serve",
+        "1, 9hh, Serve",
+        "7, 998, Serve",
+        "8, 997, Serve",
+        "7, 99988, Serve",
+        "8, 9--, AskAgain",
+        "8, 99---, AskAgain",
+        "8, 9-, AskAgain",
+        "8, '', AskAgain",
+        "8, 988, Blocked",
+        "7, 988, Blocked",
+        "8, 98-, Blocked",
+        "8, 99888, Blocked",
+        "7, 997, Blocked",
+        "1, 999-1, Blocked"
     })
     void aMajorityMustBeCurrentAndNoPeerThatAnswersMayLackTheLevel(int level, String nodes, String decision) {
-        assertThat(FloorDecision.of(FormatLevel.ofNumber(level), answers(nodes)).getClass().getSimpleName())
+        assertThat(FloorDecision.of(FormatLevel.ofNumber(level), answers(nodes))
+                        .getClass()
+                        .getSimpleName())
                 .isEqualTo(decision);
     }
 

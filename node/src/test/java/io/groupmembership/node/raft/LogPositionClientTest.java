@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.raft.configuration.StuckPeer;
+import io.groupmembership.node.raft.progress.OldPeerException;
 import io.groupmembership.node.raft.ratis.LogPositionService;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,7 +23,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
@@ -44,7 +44,9 @@ class LogPositionClientTest {
     private Optional<Server> server = Optional.empty();
 
     private RaftPeer start() throws IOException {
-        server = Optional.of(builder.intercept(new StuckPeer.RecipientConfirmation(true)).build().start());
+        server = Optional.of(builder.intercept(new StuckPeer.RecipientConfirmation(true))
+                .build()
+                .start());
         return RaftPeer.newBuilder()
                 .setId("other")
                 .setAddress("127.0.0.1:" + server.get().getPort())
@@ -99,7 +101,8 @@ class LogPositionClientTest {
     @Test
     void aPositionWithoutItsRecipientNeverCountsButTellsTheLevel() throws Exception {
         try (StuckPeer old = new StuckPeer(FormatSupport.ofOldRelease(7))) {
-            assertThatThrownBy(() -> positions.request(RaftPeers.peer(old.peer()), LONG).join())
+            assertThatThrownBy(() ->
+                            positions.request(RaftPeers.peer(old.peer()), LONG).join())
                     .extracting(OldPeerException::formatsOf)
                     .isEqualTo(Optional.of(FormatSupport.ofOldRelease(7)));
         }
@@ -112,10 +115,9 @@ class LogPositionClientTest {
         for (int i = 0; i < 2; i++) {
             assertThat(positions
                             .request(peer, LONG)
-                            .handle((_, failure) ->
-                                    Status.fromThrowable(failure).getCode())
+                            .handle((_, failure) -> OldPeerException.formatsOf(failure))
                             .join())
-                    .isEqualTo(Status.Code.UNIMPLEMENTED);
+                    .contains(FormatSupport.ofOldRelease(1));
         }
     }
 }

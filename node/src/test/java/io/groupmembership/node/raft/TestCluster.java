@@ -1,11 +1,11 @@
 package io.groupmembership.node.raft;
 
-import io.groupmembership.membership.FormatLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.NodeRecord;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;

@@ -100,10 +100,12 @@ class WrongPeerTest {
         exchanges.put(
                 "log positions and capacities",
                 () -> leader.newPeerQuery()
-                        .positions()
-                        .request(asked, ANSWER_TIMEOUT)
-                        .join()
-                        .capacity().memoryBytes() > 0);
+                                .positions()
+                                .request(asked, ANSWER_TIMEOUT)
+                                .join()
+                                .capacity()
+                                .memoryBytes()
+                        > 0);
         exchanges.put(
                 "format levels",
                 () -> Objects.requireNonNull(

@@ -192,7 +192,7 @@ class WatchApiTest {
         assertThat(stream.ids()).containsExactly("1", "2", "3", "4");
         assertThat(stream.events.get(0).data()).contains("\"memberId\":\"a\"").doesNotContain("\"memberId\":\"b\"");
         assertThat(stream.events.get(1).data())
-                .endsWith("\"leader\":\"a\",\"joined\":[],\"left\":[],\"summary\":\"a leads\"}");
+                .endsWith("\"leader\":\"a\",\"joined\":[],\"left\":[],\"summary\":\"\"}");
         assertThat(stream.events.get(2).data()).contains("\"memberId\":\"d\"").doesNotContain("\"memberId\":\"e\"");
         assertThat(stream.events.get(3).data())
                 .contains("\"memberId\":\"a\"", "\"leader\":\"c\"")

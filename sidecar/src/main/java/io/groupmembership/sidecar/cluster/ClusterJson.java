@@ -1,8 +1,5 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.sidecar.rules.membership.SkipCheck;
-import java.util.ArrayList;
-import java.util.List;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -12,9 +9,12 @@ import io.groupmembership.protocol.api.JoinRequest;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,8 @@ public final class ClusterJson {
                 boolean isList = json.nextToken() == JsonToken.START_ARRAY && field.equals("terms");
                 while (isList && json.nextToken() == JsonToken.START_OBJECT) {
                     JsonFields term = new JsonFields(json);
-                    terms.add(new SkipCheck.Term(term.text("memberId").orElse(""), term.number("view"), term.number("end.view")));
+                    terms.add(new SkipCheck.Term(
+                            term.text("memberId").orElse(""), term.number("view"), term.number("end.view")));
                     expect(terms.size() <= MAX_TERMS);
                 }
                 json.skipChildren();

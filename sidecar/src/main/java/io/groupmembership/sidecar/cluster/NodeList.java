@@ -1,8 +1,8 @@
 package io.groupmembership.sidecar.cluster;
 
-import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.cluster.ClusterJson;
-import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;
 import java.io.IOException;
@@ -34,7 +34,11 @@ final class LeadCalls {
                         .next()
                         .<Runnable>map(request -> () -> send(request))
                         .or(() -> agent.lifecycle().nextRelease().map(promise -> () -> releaseLease(promise)))
-                        .or(() -> agent.lifecycle().skipCheck().reads().next().map(read -> () -> readTerms(read.content()))))
+                        .or(() -> agent.lifecycle()
+                                .skipCheck()
+                                .reads()
+                                .next()
+                                .map(read -> () -> readTerms(read.content()))))
                 .run();
     }
 

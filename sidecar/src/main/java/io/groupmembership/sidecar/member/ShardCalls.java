@@ -32,7 +32,8 @@ final class ShardCalls implements AutoCloseable {
     }
 
     private void sendReport() throws InterruptedException {
-        RequestRetrier.Request<MemberShards.Report> report = state.await(agent -> agent.shards().reports().next());
+        RequestRetrier.Request<MemberShards.Report> report =
+                state.await(agent -> agent.shards().reports().next());
         Optional<String> failure = send(report);
         state.update(agent -> agent.shards().reports().onResponse(failure));
     }

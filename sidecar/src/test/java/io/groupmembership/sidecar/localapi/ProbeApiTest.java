@@ -75,11 +75,7 @@ class ProbeApiTest {
         AgentStateDriver.member(state, one.incarnation(), 3, one.is("leads") ? "a" : "b");
         AgentStateDriver.confirmed(state, one.incarnation(), TIMEOUT.toNanos(), DatagramPath.UDP);
 
-        AgentStateDriver.view(
-                state,
-                4,
-                one.is("leads"),
-                one.is("drained"), one.isReady(), one.leadOrder());
+        AgentStateDriver.view(state, 4, one.is("leads"), one.is("drained"), one.isReady(), one.leadOrder());
 
         assertThat(answer("GET /serving", state)).startsWith(one.getsTraffic() ? "HTTP/1.1 200" : "HTTP/1.1 503");
     }

@@ -2,10 +2,10 @@ package io.groupmembership.sidecar.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.protocol.lease.ShardList;
-import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
@@ -99,17 +99,58 @@ public final class AgentStateDriver {
 
     /** The member keeps its token. */
     public static void view(LockedAgentState state, long view, boolean leads) {
-        view(state, view, leads, false, true, state.apply(agent -> agent.member().candidacy().token()));
+        view(
+                state,
+                view,
+                leads,
+                false,
+                true,
+                state.apply(agent -> agent.member().candidacy().token()));
     }
 
-    public static void view(LockedAgentState state, long view, boolean leads, boolean drained, boolean ready, long order) {
+    public static void view(
+            LockedAgentState state, long view, boolean leads, boolean drained, boolean ready, long order) {
         long incarnation = state.snapshot().incarnation();
-        event(state, new OwnState(view, incarnation, null, leads, drained, ready, order, false, false, false, false, null, ShardList.NONE, false, false));
+        event(
+                state,
+                new OwnState(
+                        view,
+                        incarnation,
+                        null,
+                        leads,
+                        drained,
+                        ready,
+                        order,
+                        false,
+                        false,
+                        false,
+                        false,
+                        null,
+                        ShardList.NONE,
+                        false,
+                        false));
     }
 
     /** The member 17 leads a group that outlasts outages. */
     public static void outlasting(LockedAgentState state, long view, boolean revoked) {
-        event(state, new OwnState(view, 17, null, true, false, true, 17, false, false, true, revoked, null, ShardList.NONE, false, false));
+        event(
+                state,
+                new OwnState(
+                        view,
+                        17,
+                        null,
+                        true,
+                        false,
+                        true,
+                        17,
+                        false,
+                        false,
+                        true,
+                        revoked,
+                        null,
+                        ShardList.NONE,
+                        false,
+                        false));
     }
 
     /** The member is drained while it leads with this token. */

@@ -3,11 +3,11 @@ package io.groupmembership.sidecar.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
 import io.groupmembership.protocol.heartbeat.RequestProof;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.FakeMonitor;
 import io.groupmembership.sidecar.FakeNode;
 import io.groupmembership.sidecar.FakeNode.Answer;
@@ -70,7 +70,10 @@ class LeadTest {
     }
 
     private void lead(Duration lease) {
-        node.event(OwnState.EVENT, 0, FakeNode.ownState(3, true, false, true, 17).replace("\"later\"", "\"boundToRun\":true,\"later\""));
+        node.event(
+                OwnState.EVENT,
+                0,
+                FakeNode.ownState(3, true, false, true, 17).replace("\"later\"", "\"boundToRun\":true,\"later\""));
         await().until(() -> state.apply(agent -> agent.lifecycle().isInformed()));
         confirm(lease);
     }

@@ -752,8 +752,7 @@ class LifecycleLoopTest {
 
     @Test
     void aJoinWaitsWhileTheLevelIsHeldAndSaysSo() {
-        node.onJoin(Answer.of(
-                        409, FakeNode.problem(409, "level 9", null, null).replace(":x", ":older-node")))
+        node.onJoin(Answer.of(409, FakeNode.problem(409, "level 9", null, null).replace(":x", ":older-node")))
                 .onJoinAdmit(17, 3);
 
         start(node.address());

@@ -1,9 +1,9 @@
 package io.groupmembership.bench.training;
 
-import io.groupmembership.protocol.Release;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.cli.show.Json;
+import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.KeyVersion;
 import io.groupmembership.protocol.api.LeaveResponse;
@@ -105,7 +105,10 @@ final class StubServer implements AutoCloseable {
                             "leader",
                             true,
                             1,
-                            9, null, Release.VERSION)), 9);
+                            9,
+                            null,
+                            Release.VERSION)),
+                    9);
         }
         if (path.startsWith("/v1/nodes/")) {
             return new MonitoredMembers(

@@ -94,8 +94,7 @@ public final class HttpClientTransport implements Transport {
         return opened;
     }
 
-    private Opened exchange(
-            URI server, Request request, Duration timeout, TimeoutBodyStream body)
+    private Opened exchange(URI server, Request request, Duration timeout, TimeoutBodyStream body)
             throws IOException, InterruptedException {
         if (server.getHost() == null) {
             throw new NotSentException(new IOException("Java's client needs a host name without underscores"));
@@ -123,8 +122,7 @@ public final class HttpClientTransport implements Transport {
         try (TimeoutBodyStream body = new TimeoutBodyStream(() -> endNanos - System.nanoTime())) {
             HttpRequest request =
                     newRequest(route.baseUrl(), "/v1/address-check").build();
-            int status = awaitHeaders(route.client(), request, timeout, body)
-                    .status();
+            int status = awaitHeaders(route.client(), request, timeout, body).status();
             if (!new String(body.readNBytes(MAX_CHECK_BYTES), StandardCharsets.UTF_8)
                     .contains("urn:groupmembership:problem:")) {
                 throw new IOException(
@@ -136,11 +134,7 @@ public final class HttpClientTransport implements Transport {
         }
     }
 
-    private static Opened awaitHeaders(
-            HttpClient client,
-            HttpRequest request,
-            Duration timeout,
-            TimeoutBodyStream body)
+    private static Opened awaitHeaders(HttpClient client, HttpRequest request, Duration timeout, TimeoutBodyStream body)
             throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<InputStream>> asked = client.sendAsync(request, head -> body);
         Runnable abandon = () -> {

@@ -8,11 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param formatLevel the level of the formats in the cluster's log, which every node must know. It never falls
  */
-public record Nodes(
-        @Nullable String leader,
-        long term,
-        List<Node> nodes,
-        int formatLevel) {
+public record Nodes(@Nullable String leader, long term, List<Node> nodes, int formatLevel) {
 
     /**
      * @param address the base URL of the HTTP API

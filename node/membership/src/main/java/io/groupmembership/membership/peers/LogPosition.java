@@ -102,7 +102,9 @@ public record LogPosition(
     public static int levelOfOldNode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         var _ = Head.read(in);
-        return in.atEnd() ? FormatLevel.LEVEL_2.number() : Math.min(in.getSize(Integer.MAX_VALUE), FormatLevel.LEVEL_8.number());
+        return in.atEnd()
+                ? FormatLevel.LEVEL_2.number()
+                : Math.min(in.getSize(Integer.MAX_VALUE), FormatLevel.LEVEL_8.number());
     }
 
     /** The fields that every release sends. */

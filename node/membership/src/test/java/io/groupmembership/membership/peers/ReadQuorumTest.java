@@ -70,13 +70,7 @@ class ReadQuorumTest {
     void aPositionIsReadAsItWasWritten() {
         LogPosition position = new LogPosition(FIVE, 4, 1L << 40);
         LogPosition withCapacity = new LogPosition(
-                FIVE,
-                4,
-                17,
-                position.formats(),
-                new StateSize(1L << 33, 5),
-                true,
-                LogPosition.Condition.UNANSWERED);
+                FIVE, 4, 17, position.formats(), new StateSize(1L << 33, 5), true, LogPosition.Condition.UNANSWERED);
 
         assertThat(LogPosition.decode(position.encode())).isEqualTo(position);
         assertThat(LogPosition.decode(withCapacity.encode())).isEqualTo(withCapacity);

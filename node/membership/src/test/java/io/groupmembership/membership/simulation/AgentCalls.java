@@ -1,16 +1,15 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.protocol.lease.OwnState;
-import io.groupmembership.membership.LeaderTerm;
-import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.LeaseReleaseRule;
 import io.groupmembership.membership.Result;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.rules.AgentState;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
@@ -20,6 +19,7 @@ import io.groupmembership.sidecar.rules.membership.ApiCheck;
 import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LeaveStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;
 import java.time.Duration;
@@ -60,7 +60,6 @@ final class AgentCalls {
     private boolean isCheckingApi;
 
     int openedStreams;
-
 
     /** How many streams in a row have brought the state of the fenced member, and were given up at once. */
     private int hastyMoves;
@@ -214,7 +213,8 @@ final class AgentCalls {
     private void sendStep(long incarnation, Step step) {
         world.trace(() -> agent.name() + " sends " + step);
         switch (step) {
-            case Step.GiveUp up -> send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.GivesUp(up.token())));
+            case Step.GiveUp up ->
+                send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.GivesUp(up.token())));
             case Step.Report report ->
                 send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Ready(report.ready())));
             default -> send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Leads(true)));
@@ -223,11 +223,14 @@ final class AgentCalls {
 
     private void readTerms(long token) {
         Node at = node;
-        boolean succeeds = at.alive && at.isUpToDate() && agent.host.sendsRequests() && world.reaches(agent.place, at.place);
+        boolean succeeds =
+                at.alive && at.isUpToDate() && agent.host.sendsRequests() && world.reaches(agent.place, at.place);
         List<SkipCheck.Term> terms = at.state.terms(agent.group).reversed().stream()
                 .limit(simulation.parts.readsEarlierTerms() ? Long.MAX_VALUE : 1)
                 .map(term -> new SkipCheck.Term(
-                        term.memberId(), Optional.of(term.view()), Optional.ofNullable(term.end()).map(LeaderTerm.End::view)))
+                        term.memberId(),
+                        Optional.of(term.view()),
+                        Optional.ofNullable(term.end()).map(LeaderTerm.End::view)))
                 .toList();
         agent.deliverLocalInput(succeeds ? world.delay() : REQUEST_NANOS, state -> {
             tryAnotherIf(!succeeds, at);

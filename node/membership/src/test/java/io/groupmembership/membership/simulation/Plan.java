@@ -88,7 +88,9 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         SplittableRandom random = new SplittableRandom(seed);
         Plan usual = ofLead(seed);
         List<Fault> faults = new ArrayList<>(List.of(new Fault(Fault.Kind.COMMANDS, 0, 0)));
-        usual.faults.stream().filter(fault -> fault.kind() != Fault.Kind.KEEP_TOKENS).forEach(faults::add);
+        usual.faults.stream()
+                .filter(fault -> fault.kind() != Fault.Kind.KEEP_TOKENS)
+                .forEach(faults::add);
         for (int i = random.nextInt(2, 12); i > 0; i--) {
             Fault.Kind kind = Fault.OF_COMMANDS.get(random.nextInt(Fault.OF_COMMANDS.size()));
             faults.add(new Fault(kind, random.nextLong(7_000, FAULTS_MILLIS), random.nextLong()));

@@ -38,7 +38,8 @@ final class RecoveryFaults extends Faults {
                     survivor.state.longestHeldLeaseMillis(),
                     simulation.plan.policy().leaseMillis());
             world.after(leaseMillis * World.MILLI, () -> {
-                boolean renews = simulation.plan.faults().stream().noneMatch(one -> one.kind() == Fault.Kind.KEEP_TOKENS);
+                boolean renews =
+                        simulation.plan.faults().stream().noneMatch(one -> one.kind() == Fault.Kind.KEEP_TOKENS);
                 if (!renews) {
                     simulation.leadChecks.forgetOrders();
                 }

@@ -3,13 +3,13 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.rules.settings.StopMethod;
+import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

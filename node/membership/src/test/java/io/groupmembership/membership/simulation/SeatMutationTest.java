@@ -3,9 +3,9 @@ package io.groupmembership.membership.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.Command;
-import org.junit.jupiter.api.Test;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,7 +43,8 @@ class SeatMutationTest {
             group.run(5);
             long earlier = group.member(agent).incarnation() - 1;
 
-            group.propose(new Command.RevokeSuspected(List.of(new Command.SuspectedMember(Faults.PAYMENTS, "a", earlier))));
+            group.propose(
+                    new Command.RevokeSuspected(List.of(new Command.SuspectedMember(Faults.PAYMENTS, "a", earlier))));
 
             group.run(5);
         });

@@ -2,12 +2,12 @@ package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.sidecar.rules.promise.Ownership;
-import io.groupmembership.protocol.lease.ShardList;
 import io.groupmembership.membership.GroupPolicy;
-import org.junit.jupiter.api.Test;
+import io.groupmembership.protocol.lease.ShardList;
+import io.groupmembership.sidecar.rules.promise.Ownership;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,7 +48,10 @@ class ShardMutationTest {
             group.setShards(2);
             Agent first = group.joinPerShard("a");
             group.run(20);
-            ShardList both = group.simulation.nodes().getFirst().state
+            ShardList both = group.simulation
+                    .nodes()
+                    .getFirst()
+                    .state
                     .shardsOf(Faults.PAYMENTS, "a", group.member(first).incarnation())
                     .orElseThrow();
             assertThat(both.kept()).hasSize(2);

@@ -1,7 +1,7 @@
 package io.groupmembership.membership.simulation;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.NodeRecord;

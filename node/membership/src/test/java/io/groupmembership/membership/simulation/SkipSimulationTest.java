@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import org.junit.jupiter.api.Test;

@@ -75,8 +75,7 @@ final class ViewStream {
 
     /** A real read barrier waits for the member's join, but the simulated one may be an entry behind. */
     private boolean lacksTheJoin() {
-        return node.state.viewNumber(agent.group) < knownView
-                && ownState().shards() == null;
+        return node.state.viewNumber(agent.group) < knownView && ownState().shards() == null;
     }
 
     /** A node that has lost the others ends its streams. That is left out if heartbeats can show what the stream misses. */

@@ -4,7 +4,6 @@ import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
 import static io.groupmembership.membership.state.TestCluster.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.FormatLevel;
@@ -19,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which commands raise the format level, and what nodes tell each other about it. */
@@ -96,7 +96,8 @@ class FormatLevelTest {
     @ParameterizedTest
     @CsvSource({"01, 2", "010702, 7", "01080000, 8", "01090000, 8"})
     void thePositionOfAnOldNodeTellsItsLevel(String rest, int level) {
-        assertThat(LogPosition.levelOfOldNode(HexFormat.of().parseHex(POSITION + rest))).isEqualTo(level);
+        assertThat(LogPosition.levelOfOldNode(HexFormat.of().parseHex(POSITION + rest)))
+                .isEqualTo(level);
     }
 
     @Test
@@ -107,7 +108,8 @@ class FormatLevelTest {
 
     @Test
     void thePositionOfALaterNodeMayHaveHigherLevelsAndMoreFields() {
-        FormatSupport later = formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(17) + "7f" + "0139" + "abcdef");
+        FormatSupport later =
+                formatsIn(POSITION + "01" + "63" + "62" + "00" + "00".repeat(17) + "7f" + "0139" + "abcdef");
 
         assertThat(later).isEqualTo(new FormatSupport(99, OptionalInt.of(98), false, Optional.of("9")));
         assertThat(later.allows(FormatLevel.LATEST)).isTrue();

@@ -3,10 +3,10 @@ package io.groupmembership.membership.state;
 import static io.groupmembership.membership.state.TestCluster.PAYMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Joiner;
 import io.groupmembership.membership.FormatLevel;
+import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
@@ -215,10 +215,10 @@ class KeptMembersTest {
         change();
         TestCluster restored = restored();
 
-        assertThat(rejoin(restored).spec().metadata()).isEqualTo(CHANGED);
         assertThat(restored.state().level()).isEqualTo(FormatLevel.LEVEL_2);
         assertThat(restored.state().kv("_kept/default/payments/a").orElseThrow().value())
                 .isEqualTo(spec.withMetadata(CHANGED).packed());
+        assertThat(rejoin(restored).spec().metadata()).isEqualTo(CHANGED);
     }
 
     @Test
@@ -227,8 +227,8 @@ class KeptMembersTest {
         cluster.apply(keepInOldForm(PAYMENTS, spec));
         cluster.apply(new Command.Recover(1, 0, false));
 
-        assertThat(rejoin(cluster).spec()).isEqualTo(spec);
         assertThat(cluster.state().level()).isEqualTo(FormatLevel.LEVEL_1);
+        assertThat(rejoin(cluster).spec()).isEqualTo(spec);
     }
 
     @Test

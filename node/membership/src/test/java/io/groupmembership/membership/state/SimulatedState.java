@@ -1,8 +1,8 @@
 package io.groupmembership.membership.state;
 
-import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeadEligibility;
 import io.groupmembership.membership.Member;

@@ -1,12 +1,12 @@
 package io.groupmembership.node.api.groups;
 
-import io.groupmembership.node.http.request.QueryParameters;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.api.state.StateReader;
+import io.groupmembership.node.http.request.QueryParameters;
 import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.http.response.LargeResponses;
@@ -62,8 +62,8 @@ public class LeadersResource {
     @Operation(
             operationId = "getLeaders",
             summary = "Who led a group, when, and why that ended",
-            description = "The newest first. The cluster keeps up to 1,000 terms of a group,"
-                    + " and 20,000 of all groups.")
+            description =
+                    "The newest first. The cluster keeps up to 1,000 terms of a group," + " and 20,000 of all groups.")
     @Parameter(
             name = "at",
             in = ParameterIn.QUERY,
@@ -87,7 +87,8 @@ public class LeadersResource {
         Optional<Long> at = RemovalsResource.millis(http, "at");
         boolean brief = QueryParameters.isTrue(http, "brief");
         return LargeResponses.of(
-                http, reads.read(http, state -> leaders(state, group, at, brief)).thenCompose(found -> {
+                http,
+                reads.read(http, state -> leaders(state, group, at, brief)).thenCompose(found -> {
                     Leaders leaders = found.orElseThrow(() -> GroupResource.unknown(group));
                     return bodies.unshared(
                             leaders.terms().size(),
@@ -125,8 +126,8 @@ public class LeadersResource {
         }
         Map<Long, RemovalRecord> removals = new HashMap<>();
         if (!brief) {
-        state.removals(Optional.of(group), Long.MIN_VALUE)
-                .forEach(removal -> removals.put(removal.incarnation(), removal));
+            state.removals(Optional.of(group), Long.MIN_VALUE)
+                    .forEach(removal -> removals.put(removal.incarnation(), removal));
         }
         List<Leaders.Term> terms = state.terms(group).reversed().stream()
                 .filter(term -> at.map(term::includes).orElse(true))

@@ -168,8 +168,7 @@ public class ShardsResource {
                 IncarnationParameters.required(http),
                 upTo("capacity", report.capacity(), Limits.SHARDS),
                 grants(Objects.requireNonNullElse(report.released(), List.of())),
-                Optional.ofNullable(report.failures())
-                        .map(ShardsResource::failures));
+                Optional.ofNullable(report.failures()).map(ShardsResource::failures));
         return (HeartbeatKeyAccess.isByHeartbeatKey(http)
                         ? restrictToReleases(http, requested)
                         : CompletableFuture.completedFuture(requested))

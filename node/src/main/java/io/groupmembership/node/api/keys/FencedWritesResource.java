@@ -29,8 +29,7 @@ public class FencedWritesResource {
     private static final String IF_OWNER = "/if-owner/{shard}/{token}/kv" + KeyValueResource.KEY;
     private static final String ONLY_IF_LEADER =
             " only if this fencing token leads the group when the write is applied.";
-    private static final String ONLY_IF_OWNER =
-            " only if this fencing token owns the shard when the write is applied.";
+    private static final String ONLY_IF_OWNER = " only if this fencing token owns the shard when the write is applied.";
 
     private final KeyWriteHandler writes;
 

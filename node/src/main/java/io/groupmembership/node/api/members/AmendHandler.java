@@ -35,11 +35,7 @@ class AmendHandler {
     private final HeartbeatKeyAccess outage;
     private final FailoverRunner failover;
 
-    AmendHandler(
-            StateReader reads,
-            StateWriter writes,
-            HeartbeatKeyAccess outage,
-            FailoverRunner failover) {
+    AmendHandler(StateReader reads, StateWriter writes, HeartbeatKeyAccess outage, FailoverRunner failover) {
         this.failover = failover;
         this.outage = outage;
         this.reads = reads;

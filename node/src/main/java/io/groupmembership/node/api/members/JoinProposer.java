@@ -51,8 +51,9 @@ record JoinProposer(
             return propose(bound);
         }
         return writes.propose(new CommandRequest(key, amend.get()))
-                .thenCompose(result ->
-                        result instanceof Result.Refused ? propose(bound) : CompletableFuture.completedFuture(asJoins(result)));
+                .thenCompose(result -> result instanceof Result.Refused
+                        ? propose(bound)
+                        : CompletableFuture.completedFuture(asJoins(result)));
     }
 
     private Optional<Command> amendment(GroupKey group, Joiner joiner) {

@@ -36,11 +36,7 @@ class LeaveHandler {
     private final EvidenceRemovals removals;
     private final FailoverRunner failover;
 
-    LeaveHandler(
-            StateWriter writes,
-            LeaveDecider decider,
-            EvidenceRemovals removals,
-            FailoverRunner failover) {
+    LeaveHandler(StateWriter writes, LeaveDecider decider, EvidenceRemovals removals, FailoverRunner failover) {
         this.failover = failover;
         this.removals = removals;
         this.writes = writes;

@@ -45,9 +45,7 @@ public final class OpenApiCustomizer implements OASFilter {
             Map.entry(
                     "ConditionFailed",
                     "The condition of If-Match or If-None-Match is false; the header ETag has the current version"),
-            Map.entry(
-                    "NotLeader",
-                    "`not-leader`: the token does not lead the group. Nothing was changed"),
+            Map.entry("NotLeader", "`not-leader`: the token does not lead the group. Nothing was changed"),
             Map.entry("NotOwner", "`not-owner`: the token does not own the shard. Nothing was changed"),
             Map.entry("BodyTooLarge", "The body is larger than 4 MiB, or a value larger than 512 KiB"),
             Map.entry(
@@ -196,8 +194,7 @@ public final class OpenApiCustomizer implements OASFilter {
                 .operationId("watchOwnShards")
                 .addTag("watch")
                 .summary("A stream of a member's shards")
-                .description(
-                        "Each event has the whole list. It ends the member's earlier stream at this node.")
+                .description("Each event has the whole list. It ends the member's earlier stream at this node.")
                 .parameters(path.getPOST().getParameters())
                 .responses(OASFactory.createAPIResponses()
                         .addAPIResponse(

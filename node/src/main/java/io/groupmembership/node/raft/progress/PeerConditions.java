@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft.progress;
 
-import io.groupmembership.node.raft.OldPeerException;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.membership.peers.LogPosition.Condition;
 import io.groupmembership.node.raft.ratis.ClientReconnector;

@@ -43,7 +43,8 @@ public record FormatGate(Replica replica, Function<CommandRequest, CompletableFu
             }
             if (!isReached(FormatLevel.FLOOR)) {
                 // only FormatFloor decides on that raise
-                throw new UnavailableException("the cluster does not have format level " + FormatLevel.FLOOR.number() + " yet", false);
+                throw new UnavailableException(
+                        "the cluster does not have format level " + FormatLevel.FLOOR.number() + " yet", false);
             }
             return resultIfUnchanged(request)
                     .orElseGet(() -> requireAllowedByAll(needed)

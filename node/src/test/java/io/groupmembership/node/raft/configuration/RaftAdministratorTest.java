@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.OptionalInt;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -149,8 +149,7 @@ class RaftAdministratorTest {
 
     @Test
     void noNodeRaisesTheLevelAboveThatOfAPeerThatIsBeingAdded() throws Exception {
-        try (TestCluster cluster =
-                        new TestCluster(directory, 2).foundAtFloor().startAll();
+        try (TestCluster cluster = new TestCluster(directory, 2).foundAtFloor().startAll();
                 StuckPeer older = new StuckPeer(FormatSupport.ofThisRelease(OptionalInt.of(8)))) {
             RaftNode leader = cluster.node(cluster.leader());
             RaftNode follower = cluster.node(cluster.follower());

@@ -1,23 +1,23 @@
 package io.groupmembership.node.raft.configuration;
 
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import io.groupmembership.node.raft.ratis.RecipientPatch;
-import java.util.Set;
-import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.FormatSupport;
+import io.groupmembership.membership.StateSize;
 import io.groupmembership.membership.peers.LogPosition;
 import io.groupmembership.node.raft.ratis.LogPositionService;
+import io.groupmembership.node.raft.ratis.RecipientPatch;
 import io.groupmembership.protocol.api.RaftState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
@@ -62,7 +62,8 @@ public final class StuckPeer implements AutoCloseable {
     /** Repeats the recipient of a call in its answer, as nodes do from 0.6.0 on. */
     public record RecipientConfirmation(boolean isOn) implements ServerInterceptor {
         @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             ServerCall<Q, A> confirming = new SimpleForwardingServerCall<>(call) {
                 @Override
                 public void sendHeaders(Metadata answer) {

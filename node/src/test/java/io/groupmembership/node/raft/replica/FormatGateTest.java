@@ -78,8 +78,7 @@ class FormatGateTest {
 
     @Test
     void requestsThatAreRefusedOrChangeNothingLeaveTheLevelAlone() throws Exception {
-        try (TestCluster cluster =
-                new TestCluster(directory, 3).foundAtFloor().startAll()) {
+        try (TestCluster cluster = new TestCluster(directory, 3).foundAtFloor().startAll()) {
             long a = joinA(cluster.node(cluster.leader()));
             RaftNode node = cluster.node(cluster.follower());
 
@@ -123,8 +122,7 @@ class FormatGateTest {
 
     @Test
     void aHoldBelowTheLevelNeitherLowersItNorStopsTheNode() throws Exception {
-        try (TestCluster cluster =
-                new TestCluster(directory, 1).foundAtFloor().startAll()) {
+        try (TestCluster cluster = new TestCluster(directory, 1).foundAtFloor().startAll()) {
             RaftNode before = cluster.node(cluster.leader());
             submit(before, checkedJoin(1));
             cluster.stop("node-1");

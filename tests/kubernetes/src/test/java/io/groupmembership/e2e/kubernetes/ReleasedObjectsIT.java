@@ -1,9 +1,11 @@
 package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -17,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.groupmembership.testing.Needs;
 
 /**
  * Today's operator takes over a namespace as each release has left it: its resources, the objects that its operator made,
@@ -31,8 +32,8 @@ class ReleasedObjectsIT {
     private static final String PAUSED = "groupmembership.io/paused";
 
     /** The operator may replace other objects, but these have what users would lose. */
-    private static final Set<String> KEPT_KINDS = Set.of(
-            "GroupMembershipCluster", "Group", "Secret", "PersistentVolumeClaim", "Service", "ServiceAccount");
+    private static final Set<String> KEPT_KINDS =
+            Set.of("GroupMembershipCluster", "Group", "Secret", "PersistentVolumeClaim", "Service", "ServiceAccount");
 
     @TempDir
     Path directory;
@@ -46,11 +47,19 @@ class ReleasedObjectsIT {
     @ValueSource(strings = {"5302b4e", "378d585c", "fcad2efe", "e6671448", "940d24bf", "a54b91c6", "bbe56507"})
     void aNamespaceOfAReleaseOpensWholeAlsoWhileOneNodeIsDown(String commit) throws IOException {
         kubernetes.assumeOurImage();
-        Kubernetes.run(Namespace.TIMEOUT, "tar", "-xzf", RELEASED.resolve(commit + ".tar.gz").toString(), "-C", directory.toString());
+        Kubernetes.run(
+                Namespace.TIMEOUT,
+                "tar",
+                "-xzf",
+                RELEASED.resolve(commit + ".tar.gz").toString(),
+                "-C",
+                directory.toString());
         try (Namespace shop = new Namespace("released-" + commit)) {
-            List<ObjectNode> objects = JSON.readerForListOf(ObjectNode.class).readValue(directory.resolve("objects.json").toFile());
+            List<ObjectNode> objects = JSON.readerForListOf(ObjectNode.class)
+                    .readValue(directory.resolve("objects.json").toFile());
             objects.stream()
-                    .sorted(Comparator.comparing(object -> object.at("/metadata").has("ownerReferences")))
+                    .sorted(Comparator.comparing(
+                            object -> object.at("/metadata").has("ownerReferences")))
                     .forEach(object -> restore(shop, object));
             provideVolume(shop, "data-demo-0");
             provideVolume(shop, "data-demo-2");
@@ -64,7 +73,9 @@ class ReleasedObjectsIT {
             shop.awaitReady("demo", 3);
             shop.assertRaftConfiguration("demo", 3);
             String pod = shop.pods("app", "shop").getFirst().getMetadata().getName();
-            shop.await("the Service leads to the new member", () -> shop.endpoints("payments").equals(Set.of(pod)));
+            shop.await(
+                    "the Service leads to the new member",
+                    () -> shop.endpoints("payments").equals(Set.of(pod)));
             assertHasItsData(shop);
             restored.values().stream()
                     .filter(object -> KEPT_KINDS.contains(object.get("kind").asText()))
@@ -86,14 +97,18 @@ class ReleasedObjectsIT {
                     .ifPresent(known -> ((ObjectNode) owner).set("uid", known.at("/metadata/uid")));
         }
         switch (kind) {
-            case "GroupMembershipCluster" -> metadata.withObjectProperty("annotations").put(PAUSED, "true");
+            case "GroupMembershipCluster" ->
+                metadata.withObjectProperty("annotations").put(PAUSED, "true");
             case "Service" -> {
                 if (!object.at("/spec/clusterIP").asText().equals("None")) {
                     object.withObjectProperty("spec").remove(List.of("clusterIP", "clusterIPs"));
                 }
             }
             case "PersistentVolumeClaim" -> {
-                object.withObjectProperty("spec").put("volumeName", shop.name() + "-" + metadata.get("name").asText());
+                object.withObjectProperty("spec")
+                        .put(
+                                "volumeName",
+                                shop.name() + "-" + metadata.get("name").asText());
                 metadata.withObjectProperty("annotations").remove(List.of("pv.kubernetes.io/bind-completed"));
             }
             default -> {}
@@ -101,14 +116,24 @@ class ReleasedObjectsIT {
         JsonNode created = parse(kubernetes.feedKubectl(object.toString(), "create", "-f", "-", "-o", "json"));
         restored.put(uid, created);
         if (kind.startsWith("Group")) {
-            shop.kubectl("patch", kind, metadata.get("name").asText(), "--subresource=status", "--type=merge", "-p", "{\"status\":" + object.get("status") + "}");
+            shop.kubectl(
+                    "patch",
+                    kind,
+                    metadata.get("name").asText(),
+                    "--subresource=status",
+                    "--type=merge",
+                    "-p",
+                    "{\"status\":" + object.get("status") + "}");
         }
     }
 
     private void provideVolume(Namespace shop, String claim) {
         String name = shop.name() + "-" + claim;
         String path = "/var/lib/volumes/" + name;
-        Kubernetes.docker("cp", directory.resolve(claim).toString(), kubernetes.server().orElseThrow().containerId() + ":" + path);
+        Kubernetes.docker(
+                "cp",
+                directory.resolve(claim).toString(),
+                kubernetes.server().orElseThrow().containerId() + ":" + path);
         kubernetes.onServer("chown", "-R", "65532:65532", path);
         kubernetes.feedKubectl("""
                 apiVersion: v1
@@ -128,7 +153,10 @@ class ReleasedObjectsIT {
     private static void assertHasItsData(Namespace shop) {
         String api = "/v1/namespaces/" + shop.name();
         assertThat(shop.get("demo", api + "/kv/kept").path("written").asText()).isEqualTo("before");
-        assertThat(shop.get("demo", api + "/groups/payments/policy").path("maxMembers").asInt()).isEqualTo(17);
+        assertThat(shop.get("demo", api + "/groups/payments/policy")
+                        .path("maxMembers")
+                        .asInt())
+                .isEqualTo(17);
         assertThat(shop.get("demo", "/v1/nodes").path("formatLevel").asInt()).isGreaterThanOrEqualTo(8);
     }
 

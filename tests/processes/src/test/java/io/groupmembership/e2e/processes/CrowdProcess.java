@@ -44,9 +44,7 @@ record CrowdProcess(Process process) {
                                 // the crowd
                                 "-Djdk.tls.namedGroups=x25519",
                                 "-cp",
-                                agent
-                                        + File.pathSeparator
-                                        + home.resolve("cli/bench/target/groupmembership-bench.jar"),
+                                agent + File.pathSeparator + home.resolve("cli/bench/target/groupmembership-bench.jar"),
                                 "io.groupmembership.bench.ScriptedCrowd"),
                         Stream.of(arguments))
                 .toList();

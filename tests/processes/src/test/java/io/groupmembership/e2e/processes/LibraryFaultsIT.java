@@ -87,8 +87,7 @@ class LibraryFaultsIT {
             WorkTrial.Outcome outcome;
             try (WorkGroup group =
                     new WorkGroup(cluster, logs, plan, new WorkGroup.Programs(BuildHome.PATH, worker, hasHandler))) {
-                WorkChecker.Setup setup =
-                        new WorkChecker.Setup(plan.grace().toMillis(), hasHandler);
+                WorkChecker.Setup setup = new WorkChecker.Setup(plan.grace().toMillis(), hasHandler);
                 outcome = new WorkTrial(plan, setup, group).run();
             }
             for (WorkTrial.Result result : outcome.results()) {

@@ -90,14 +90,16 @@ final class ProcessCluster implements Nodes, StartedResources.Part {
     static ProcessCluster ofRelease(Path home, Path directory, int nodes, String... settings) throws IOException {
         NodeLaunch launch = NodeLaunch.ofHome(home)
                 .with(SMALL.toArray(String[]::new))
-                .with("-Xmx1g", NodeMemoryUsage.LOG_TRANSFERS).with(settings);
+                .with("-Xmx1g", NodeMemoryUsage.LOG_TRANSFERS)
+                .with(settings);
         return StartedResources.add(new ProcessCluster(
                 LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), nodes), launch)));
     }
 
     /** Opens a cluster whose nodes are now those of an earlier release, and starts nothing. */
     static ProcessCluster openAsRelease(Path home, Path directory) throws IOException {
-        return StartedResources.add(new ProcessCluster(LocalCluster.open(directory, NodeLaunch.ofHome(home).with(SMALL))));
+        return StartedResources.add(new ProcessCluster(
+                LocalCluster.open(directory, NodeLaunch.ofHome(home).with(SMALL))));
     }
 
     /** Makes a cluster with the default times, whose nodes accept a {@link Debugger}. */

@@ -3,8 +3,6 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.List;
-import org.assertj.core.api.ThrowingConsumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.e2e.client.Group;
@@ -16,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -49,7 +49,8 @@ class ReleasedStateIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"5302b4e, stopped, false", "5302b4e, killed, false", "378d585c, stopped, true", "378d585c, killed, true"})
+    @CsvSource({"5302b4e, stopped, false", "5302b4e, killed, false", "378d585c, stopped, true", "378d585c, killed, true"
+    })
     void aClusterStartsFromTheVolumesOfTheFirstRelease(String commit, String how, boolean hasDrain) throws Exception {
         unpack(commit, how);
 
@@ -95,7 +96,9 @@ class ReleasedStateIT {
     void nodesOnTheVolumesOfAReleaseAnswerAsItDid(String commit, int level) throws Exception {
         unpack(commit, "volumes");
 
-        cluster = startWithOneNodeLate("volumes", nodes -> assertAnswers(nodes, RELEASED.resolve(commit).resolve("volumes.json")));
+        cluster = startWithOneNodeLate(
+                "volumes",
+                nodes -> assertAnswers(nodes, RELEASED.resolve(commit).resolve("volumes.json")));
 
         NodeApi node = cluster.apis().getFirst();
         Group web = new Group(cluster, "in-log", "web");
@@ -118,7 +121,8 @@ class ReleasedStateIT {
     }
 
     /** Checks the data while one of the three nodes is down, and again with all of them. */
-    private ProcessCluster startWithOneNodeLate(String name, ThrowingConsumer<ProcessCluster> check) throws IOException {
+    private ProcessCluster startWithOneNodeLate(String name, ThrowingConsumer<ProcessCluster> check)
+            throws IOException {
         ProcessCluster nodes = ProcessCluster.open(directory.resolve(name));
         cluster = nodes;
         for (List<String> started : List.of(List.of("node-1", "node-3"), List.of("node-2"))) {
@@ -126,7 +130,9 @@ class ReleasedStateIT {
                 nodes.start(nodeId);
             }
             for (NodeApi node : nodes.apis()) {
-                await().atMost(ProcessCluster.TIMEOUT).ignoreExceptions().until(() -> node.get("/q/health/ready").status() == 200);
+                await().atMost(ProcessCluster.TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> node.get("/q/health/ready").status() == 200);
             }
             check.accept(nodes);
         }

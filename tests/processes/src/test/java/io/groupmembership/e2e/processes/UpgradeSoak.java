@@ -3,7 +3,6 @@ package io.groupmembership.e2e.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.e2e.client.AgedClusterFixture;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A cluster of 0.6.0 is upgraded node by node, and rolled back, while members live and clients write.
@@ -90,8 +90,8 @@ class UpgradeSoak {
         // given
         Path state = directory.resolve("held-at-" + hold);
         ProcessCluster released = startAged(state, share, "-Dgm.max-format-level=" + hold);
-        ProcessCluster held = today(state, "-Dgm.max-format-level=" + hold)
-;        assertFormatLevel(hold);
+        ProcessCluster held = today(state, "-Dgm.max-format-level=" + hold);
+        assertFormatLevel(hold);
         int oneMoreKey = share == 1 ? 507 : 201;
         assertStatus(oneMoreKey, node -> node.putBytes(KEY + "-before", new byte[1024], "Idempotency-Key", "before"));
         Candidates mixed = candidates("mixed", released);

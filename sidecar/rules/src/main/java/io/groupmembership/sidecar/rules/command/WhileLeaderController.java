@@ -1,11 +1,11 @@
 package io.groupmembership.sidecar.rules.command;
 
-import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
+import io.groupmembership.sidecar.rules.membership.SkipCheck;
 import io.groupmembership.sidecar.rules.output.ExitCode;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
 import io.groupmembership.sidecar.rules.settings.StopMethod;
@@ -88,7 +88,8 @@ public final class WhileLeaderController extends CommandController {
         } else if (options.orSkip() && timer.isDueElseWake(leadDeadlineNanos)) {
             String reason = skipCheck
                     .readFailure()
-                    .orElse("the nodes have not confirmed " + settings.memberName() + " within " + LEAD_TIMEOUT.toSeconds() + " s");
+                    .orElse("the nodes have not confirmed " + settings.memberName() + " within "
+                            + LEAD_TIMEOUT.toSeconds() + " s");
             finish(ExitCode.REFUSED, "the command has not run: " + reason);
         } else {
             return false;

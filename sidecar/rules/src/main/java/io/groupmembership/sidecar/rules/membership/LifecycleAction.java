@@ -20,8 +20,7 @@ public sealed interface LifecycleAction {
     record Join(JoinStage joinStage, JoinStage.Request request) implements LifecycleAction {}
 
     /** Open the member's event stream, and read it until it ends. */
-    record Watch(WatchStage watch, long incarnation, UUID instance)
-            implements LifecycleAction {}
+    record Watch(WatchStage watch, long incarnation, UUID instance) implements LifecycleAction {}
 
     /** Check whether the application would answer heartbeats. Report to {@link MemberLifecycle#onApplicationProbed}. */
     record ProbeApplication() implements LifecycleAction {}

@@ -1,10 +1,10 @@
 package io.groupmembership.sidecar.rules.membership;
 
-import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HelloHint;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.application.GracefulShutdown;
 import io.groupmembership.sidecar.rules.context.AgentContext;

@@ -76,7 +76,9 @@ public final class SkipCheck {
             return;
         }
         // the answer to a repeated join may name a later view, but a member is in the group before it takes over
-        long since = isJoinViewExact ? joinView.orElseThrow() : Math.min(joinView.orElseThrow(), terms.getFirst().view().get() - 1);
+        long since = isJoinViewExact
+                ? joinView.orElseThrow()
+                : Math.min(joinView.orElseThrow(), terms.getFirst().view().get() - 1);
         isSkipped |= terms.stream()
                 .anyMatch(term -> !term.memberId().equals(context.settings().memberId())
                         && term.endView().orElse(Long.MAX_VALUE) > since);

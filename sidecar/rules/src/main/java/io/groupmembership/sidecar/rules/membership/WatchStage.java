@@ -56,11 +56,7 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     /** How often in a row a node had no view that is new enough, did not know the group, or refused access to it. */
     private int doubts;
 
-    WatchStage(
-            AgentContext context,
-            MemberLifecycle lifecycle,
-            MemberShards shards,
-            StreamSuspension suspension) {
+    WatchStage(AgentContext context, MemberLifecycle lifecycle, MemberShards shards, StreamSuspension suspension) {
         super(context);
         this.lifecycle = lifecycle;
         this.shards = shards;
@@ -86,7 +82,8 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         lag.progressed(openedNanos);
         // the stream now has a deadline, for which a waiting thread must wake up
         timer.signalChange();
-        return Optional.of(new LifecycleAction.Watch(this, incarnation, member.snapshot().instance()));
+        return Optional.of(
+                new LifecycleAction.Watch(this, incarnation, member.snapshot().instance()));
     }
 
     void onTick() {

@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.rules.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.ShardList;
 import java.util.List;
@@ -13,7 +14,22 @@ class OwnStateDecisionTest {
 
     private static OwnStateDecision present(long view) {
         return OwnStateDecision.of(
-                new OwnState(view, OWN, null, false, false, true, OWN, false, false, false, false, null, ShardList.NONE, false, false),
+                new OwnState(
+                        view,
+                        OWN,
+                        null,
+                        false,
+                        false,
+                        true,
+                        OWN,
+                        false,
+                        false,
+                        false,
+                        false,
+                        null,
+                        ShardList.NONE,
+                        false,
+                        false),
                 OWN,
                 KNOWN);
     }
@@ -42,7 +58,8 @@ class OwnStateDecisionTest {
 
     @Test
     void aNodeThatLagsBehindProvesNothing() {
-        assertThat(List.of(absent(5, 0, null), present(4), absent(4, 3, null))).containsOnly(new OwnStateDecision.Outdated());
+        assertThat(List.of(absent(5, 0, null), present(4), absent(4, 3, null)))
+                .containsOnly(new OwnStateDecision.Outdated());
     }
 
     @Test

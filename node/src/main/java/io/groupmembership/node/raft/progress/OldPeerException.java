@@ -1,4 +1,4 @@
-package io.groupmembership.node.raft;
+package io.groupmembership.node.raft.progress;
 
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.node.raft.commit.BatchSender;
@@ -10,7 +10,7 @@ public final class OldPeerException extends RuntimeException {
 
     private final int knownLevel;
 
-    OldPeerException(int knownLevel) {
+    public OldPeerException(int knownLevel) {
         super("the peer runs 0.5.0 or earlier", null, false, false);
         this.knownLevel = knownLevel;
     }
