@@ -271,7 +271,25 @@ class WhileLeaderTest extends AgentProcesses {
         lead();
 
         assertThat(exitCode(agent)).isEqualTo(code);
-        assertThat(String.join("", stdout().afterExit())).isEqualTo(output);
+        assertThat(stdout().afterExit().strip()).isEqualTo(output);
+    }
+
+    /** Nodes of 0.6.0 refuse to show the record to a caller with only the rights of an agent. */
+    @ParameterizedTest
+    @CsvSource({"b, 75, ''", "a, 0, ran"})
+    void theReplayedViewsDecideIfTheRecordIsForbidden(String firstLeader, int code, String output) throws Exception {
+        node.view(Answer.of(403, FakeNode.problem(403, "no right", null, null)));
+        Process agent = standby("--or-skip", "echo ran");
+        await().until(() -> !node.watchesSeen().isEmpty());
+        String event = "event: view\ndata: {\"view\":%d,\"leader\":\"%s\"}\n\n";
+        node.onWatch(Answer.of(200, event.formatted(3, firstLeader) + event.formatted(4, "a")));
+        view = 3;
+
+        lead();
+
+        assertThat(exitCode(agent)).isEqualTo(code);
+        assertThat(stdout().afterExit().strip()).isEqualTo(output);
+        assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("2");
     }
 
     @Test

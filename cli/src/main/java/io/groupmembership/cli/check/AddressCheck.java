@@ -19,7 +19,7 @@ final class AddressCheck {
 
     private AddressCheck() {}
 
-    /** Skips a node that is too old to report its address. */
+    /** Skips a node that reports no address. */
     static List<Finding> run(ApiClient client, List<RaftState> all) {
         List<RaftState> states =
                 all.stream().filter(state -> state.self() != null).toList();

@@ -6,8 +6,8 @@ import java.util.Set;
 /**
  * Decides whether a node must propose a refused join again without its idempotency key.
  *
- * <p>The state remembers a refusal under that key, and agents up to 0.3.0 reuse their key while the cluster is full, so
- * they would keep getting the old refusal. Dropping the key is safe, because an instance joins only once.
+ * <p>The state remembers a refusal under that key, and a third-party agent may reuse its key while the cluster is full,
+ * so it would keep getting the old refusal. Dropping the key is safe, because an instance joins only once.
  */
 public final class JoinRetry {
     private static final Set<Result.Refusal> NO_ROOM =

@@ -101,7 +101,8 @@ public class RequestGate {
                     Problems.unavailable(
                             Optional.ofNullable(replica.status().state().stall())
                                     .map(RaftState.Stall::reason)
-                                    .orElse("the cluster is being formed or recovered: this node can't answer yet")));
+                                    .orElse(
+                                            "this node can't answer yet: it waits for a majority of the nodes, or for a recovery to end")));
         } else {
             BodyCollector.reserve(http, quotaFor(http.request()), Limits.BODY_BYTES);
         }

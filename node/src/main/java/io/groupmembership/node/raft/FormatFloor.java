@@ -5,6 +5,7 @@ import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.raft.progress.Subsystem;
 import io.groupmembership.node.raft.replica.FormatGate;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.RaftState;
@@ -60,7 +61,8 @@ final class FormatFloor {
         this.scheduler = scheduler;
     }
 
-    /** Before the first decision, the level alone counts, so that a node without a majority can serve stale reads. */
+    /** Before the first decision, the level alone counts, so that a node without a majority can serve stale reads.
+     * It is not ready until then. */
     boolean isOpen() {
         if (!hasLevel
                 && replica.tryRead(MembershipState::level)
@@ -74,7 +76,9 @@ final class FormatFloor {
     /** Returns why old nodes keep this one from serving, and what to do. */
     Optional<RaftState.Stall> stall() {
         return obstacle.map(found -> new RaftState.Stall(
-                "upgrade", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - found.sinceNanos), found.reason));
+                Subsystem.UPGRADE.word(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - found.sinceNanos),
+                found.reason));
     }
 
     /**
@@ -122,6 +126,7 @@ final class FormatFloor {
     private CompletableFuture<Boolean> carryOut(FloorDecision decision, CompletableFuture<Void> done) {
         if (decision instanceof FloorDecision.Serve) {
             return raise().thenApply(_ -> {
+                obstacle.ifPresent(_ -> LOG.info("no old node is in the way any more, so this node serves clients"));
                 hasLevel = true;
                 obstacle = Optional.empty();
                 done.complete(null);
@@ -145,10 +150,16 @@ final class FormatFloor {
     }
 
     private CompletableFuture<Void> raise() {
-        return isEnough(replica.read(MembershipState::level))
-                ? CompletableFuture.completedFuture(null)
-                : log.apply(new CommandRequest(Optional.empty(), FormatLevel.FLOOR.raisingCommand()))
-                        .thenCompose(_ -> replica.barrier());
+        FormatLevel level = replica.read(MembershipState::level);
+        if (isEnough(level)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return log.apply(new CommandRequest(Optional.empty(), FormatLevel.FLOOR.raisingCommand()))
+                .thenCompose(_ -> replica.barrier())
+                .thenRun(() -> LOG.info(
+                        "the format level has risen from {} to {}, so a node of 0.2.0 or earlier can't take part",
+                        level.number(),
+                        FormatLevel.FLOOR.number()));
     }
 
     private static boolean isEnough(FormatLevel level) {

@@ -50,7 +50,8 @@ class FormatFloorTest {
     /** A dash is a silent node, and h is one of 0.6.0 that holds the level at 1. */
     private static Map<String, Optional<FormatSupport>> answers(String nodes) {
         Map<String, Optional<FormatSupport>> answers = new TreeMap<>();
-        for (char node : nodes.toCharArray()) {
+        for (int i = 0; i < nodes.length(); i++) {
+            char node = nodes.charAt(i);
             answers.put(
                     "node-" + (answers.size() + 1),
                     switch (node) {

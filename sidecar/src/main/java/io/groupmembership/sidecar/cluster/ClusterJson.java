@@ -117,6 +117,12 @@ public final class ClusterJson {
         return terms;
     }
 
+    /** Reads who leads from an event of the group's stream. */
+    public static SkipCheck.ViewLeader viewLeader(InputStream event) throws IOException {
+        JsonFields fields = JsonFields.of(event);
+        return new SkipCheck.ViewLeader(fields.number("view").orElse(-1L), fields.text("leader"));
+    }
+
     private static JoinResponse.Lease lease(JsonFields fields, String prefix) throws IOException {
         return new JoinResponse.Lease(
                 fields.number(prefix + "intervalMillis").orElse(0L),

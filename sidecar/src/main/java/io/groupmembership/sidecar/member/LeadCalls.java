@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -11,6 +12,7 @@ import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.timing.RequestRetrier;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,21 +45,53 @@ final class LeadCalls {
     }
 
     private void readTerms(long token) {
+        Duration timeout =
+                state.apply(agent -> agent.lifecycle().skipCheck().reads().timeout());
         HttpCall call = nodes.idempotentCall(nodes.current());
         try (call) {
-            call.send(
-                    NodeRequest.get(paths.leaders()),
-                    CONNECT_TIMEOUT,
-                    state.apply(agent -> agent.lifecycle().skipCheck().reads().timeout()));
-            if (call.status() != 200) {
-                throw new IOException(call.problem().detail());
+            call.send(NodeRequest.get(paths.leaders()), CONNECT_TIMEOUT, timeout);
+            List<SkipCheck.Term> terms = call.status() == 403
+                    ? List.of()
+                    : ClusterJson.terms(accepted(call).body());
+            if (SkipCheck.areRecorded(terms)) {
+                state.update(agent -> agent.lifecycle().skipCheck().onTerms(token, terms));
+            } else {
+                replayViews(token, timeout);
             }
-            List<SkipCheck.Term> terms = ClusterJson.terms(call.body());
-            state.update(agent -> agent.lifecycle().skipCheck().onTerms(token, terms));
         } catch (IOException e) {
             nodes.onFailure(call.node());
             state.update(agent -> agent.lifecycle().skipCheck().onReadFailed(ErrorLog.describe(call, e)));
         }
+    }
+
+    /** Nodes of 0.6.0 record no terms below format level 8, and show them only to those who may list removals. */
+    private void replayViews(long token, Duration timeout) throws IOException {
+        SkipCheck.Span span = state.apply(agent -> agent.lifecycle().skipCheck().span());
+        List<SkipCheck.ViewLeader> views = new ArrayList<>();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        try (HttpCall call = nodes.call(nodes.current())) {
+            // the stream's comments must not prolong the wait
+            Runnable closeIfLate = () -> {
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    Closeables.closeQuietly(call);
+                }
+            };
+            call.send(NodeRequest.watch(paths.watch(), Long.toString(span.first() - 1)), CONNECT_TIMEOUT, timeout);
+            accepted(call)
+                    .readEvents(
+                            timeout,
+                            closeIfLate,
+                            (_, event) -> ClusterJson.viewLeader(event),
+                            view -> views.add(view) && view.view() < span.last());
+        }
+        state.update(agent -> agent.lifecycle().skipCheck().onViews(token, span, views));
+    }
+
+    private static HttpCall accepted(HttpCall call) throws IOException {
+        if (call.status() != 200) {
+            throw new IOException(call.problem().detail());
+        }
+        return call;
     }
 
     private void releaseLease(LeaseRelease.PromiseRecord promise) {

@@ -16,7 +16,6 @@ final class ViewStream {
     final WatchStage watch;
     final long incarnation;
 
-    private final Simulation simulation;
     private final World world;
     private final Agent agent;
     private final UUID instance;
@@ -29,7 +28,6 @@ final class ViewStream {
     private boolean closed;
 
     ViewStream(Simulation simulation, Agent agent, Node node, LifecycleAction.Watch action) {
-        this.simulation = simulation;
         this.world = simulation.world;
         this.openedNanos = world.now();
         this.agent = agent;

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>if the caller is on another machine;
- *   <li>if the cluster has nodes on several machines, and the caller asks for this check, as {@code gm join} does. An
- *       older agent does not ask: it could not choose another address, and works as long as its own node does.
+ *   <li>if the cluster has nodes on several machines, and the caller asks for this check, as {@code gm join} does. A
+ *       third-party agent need not ask, and then works as long as its own node does.
  * </ul>
  *
  * <p>The refusal names the nodes, so that an agent can choose the address that leads to them.

@@ -10,7 +10,8 @@ public enum Subsystem {
     STATE_MACHINE("state-machine", "it has not applied the next committed entry"),
     LEADER_LOOP("leader-loop", "the thread that renews leases and removes members has been stuck"),
     MONITOR("monitor", "the thread that monitors members has been stuck"),
-    MAJORITY("majority", "no majority of the nodes has stored its entries");
+    MAJORITY("majority", "no majority of the nodes has stored its entries"),
+    UPGRADE("upgrade", "nodes of an old release keep it from serving");
 
     private final String word;
     private final String reason;

@@ -23,6 +23,12 @@ public final class SkipCheck {
      */
     public record Term(String memberId, Optional<Long> view, Optional<Long> endView) {}
 
+    /** Who leads in one view of the group. */
+    public record ViewLeader(long view, Optional<String> memberId) {}
+
+    /** The views from the join to the lead, both included. */
+    public record Span(long first, long last) {}
+
     private final AgentContext context;
     private final RequestRetrier<Long> reads;
 
@@ -31,6 +37,7 @@ public final class SkipCheck {
 
     private boolean isJoinViewExact;
     private long leaderToken;
+    private long lastView;
     private long clearedToken;
     private boolean isSkipped;
     private Optional<String> readFailure = Optional.empty();
@@ -52,6 +59,7 @@ public final class SkipCheck {
 
     void onState(OwnState own) {
         isSkipped |= !own.leads();
+        lastView = own.view();
         leaderToken = own.leads() ? own.leadOrder() : 0;
         if (isJoinViewExact && own.view() == joinView.orElseThrow()) {
             clearedToken = leaderToken;
@@ -69,19 +77,45 @@ public final class SkipCheck {
                 : Optional.empty();
     }
 
+    /** Whether these terms, the newest first, show since when the member leads. */
+    public static boolean areRecorded(List<Term> terms) {
+        return !terms.isEmpty() && terms.getFirst().view().isPresent();
+    }
+
     /** @param terms the newest first */
     public void onTerms(long token, List<Term> terms) {
-        if (terms.isEmpty() || terms.getFirst().view().isEmpty()) {
-            onReadFailed("the nodes have not recorded who led: run gm nodes complete-upgrade");
+        if (!areRecorded(terms)) {
+            onReadFailed("the nodes have not recorded who led");
             return;
         }
         // the answer to a repeated join may name a later view, but a member is in the group before it takes over
         long since = isJoinViewExact
                 ? joinView.orElseThrow()
-                : Math.min(joinView.orElseThrow(), terms.getFirst().view().get() - 1);
+                : Math.min(joinView.orElseThrow(), terms.getFirst().view().orElseThrow() - 1);
         isSkipped |= terms.stream()
                 .anyMatch(term -> !term.memberId().equals(context.settings().memberId())
                         && term.endView().orElse(Long.MAX_VALUE) > since);
+        clear(token);
+    }
+
+    /** The views to replay if the terms can't be read, as at nodes of 0.6.0 with the rights of an agent. */
+    public Span span() {
+        return new Span(joinView.orElseThrow(), lastView);
+    }
+
+    /** @param views what the group's stream has replayed of the span, in order */
+    public void onViews(long token, Span span, List<ViewLeader> views) {
+        if (!isJoinViewExact || views.size() != span.last - span.first + 1 || views.getLast().view != span.last) {
+            onReadFailed("the node shows neither who has led, nor all views since the join");
+            return;
+        }
+        isSkipped |= views.stream()
+                .flatMap(view -> view.memberId.stream())
+                .anyMatch(leader -> !leader.equals(context.settings().memberId()));
+        clear(token);
+    }
+
+    private void clear(long token) {
         clearedToken = token;
         readFailure = Optional.empty();
         reads.onResponse(readFailure);
