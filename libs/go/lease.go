@@ -1,7 +1,6 @@
 package groupmembership
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
