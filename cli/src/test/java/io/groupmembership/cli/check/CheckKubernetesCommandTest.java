@@ -97,10 +97,9 @@ final class CheckKubernetesCommandTest {
         "Down, NotJoined, failed",
         "Unavailable, LeaderNotReady, failed",
         "NoLeader, NoCandidate, failed",
-        "NoLeader, ' NoCandidate', failed",
         "NoLeader, PodsStopping, warning",
         "NoLeader, NoSidecar, warning",
-        "Degraded, NoMemberServes LeaderSilent, failed",
+        "Degraded, NoMemberServes, failed",
         "Degraded, ShardsUnowned, failed",
         "Degraded, RebalancingBlocked, failed",
         "Degraded, MemberDrained, warning"

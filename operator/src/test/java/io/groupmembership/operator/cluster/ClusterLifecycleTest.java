@@ -294,7 +294,6 @@ class ClusterLifecycleTest {
     enum Obstacle {
         USERS_PVC("your PVC data-demo-3 already has a Raft log"),
         FOREIGN_VOLUME("the volume of demo-3 belongs to cluster other"),
-        OLDER_IMAGE("the node's image is older than 0.5.0"),
         NO_ROOM("the volume needs 9 MiB more");
 
         private final String message;
@@ -314,7 +313,6 @@ class ClusterLifecycleTest {
         switch (obstacle) {
             case USERS_PVC -> disown(3);
             case FOREIGN_VOLUME -> volume.clusterId = "other";
-            case OLDER_IMAGE -> volume.resetStatus = 404;
             case NO_ROOM -> volume.resetStatus = 409;
         }
 

@@ -104,7 +104,7 @@ class ShardsTest {
     void failuresSurviveTheLogAndASnapshotAndGoWithTheirMember() {
         cluster.apply(new Command.PutShards(PAYMENTS, 2));
         join();
-        assertThat(list("m1").failures()).as("below level 8").isNull();
+        assertThat(list("m1").failures()).isEmpty();
         List<ShardFailure> failures = List.of(new ShardFailure(1, 255, false), new ShardFailure(9, 0, true));
         long incarnation = cluster.member(PAYMENTS, "m1").incarnation();
         StateSize before = new StateSizeEstimator(cluster.state(), 3).size();
