@@ -61,8 +61,7 @@ final class FormatFloor {
         this.scheduler = scheduler;
     }
 
-    /** Before the first decision, the level alone counts, so that a node without a majority can serve stale reads.
-     * It is not ready until then. */
+    /** Before the first decision, the level alone counts, so that a node without a majority can serve stale reads. */
     boolean isOpen() {
         if (!hasLevel
                 && replica.tryRead(MembershipState::level)

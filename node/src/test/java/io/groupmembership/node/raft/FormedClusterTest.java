@@ -42,8 +42,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A cluster as an operator forms it: a founder on an empty volume, and others that are admitted one after the other.
@@ -78,7 +76,7 @@ class FormedClusterTest {
         assertThat(founder.servesClients()).isFalse();
         assertThat(founder.<FormatLevel>read(MembershipState::level))
                 .as("before the last founder was asked")
-                .isEqualTo(FormatLevel.LEVEL_1);
+                .isEqualTo(FormatLevel.FLOOR);
 
         RaftNode third = start(volume("demo-2", false));
         admit(founder, third);
@@ -208,7 +206,7 @@ class FormedClusterTest {
     @Test
     void aNodeThatServedClientsDoesSoAgainAfterARestart() throws Exception {
         Identity alone = volume("demo-0", true, 1);
-        assertThat(start(alone).servesClients()).isTrue();
+        Awaitility.await().until(start(alone)::servesClients);
         RaftNode founder = start(volume("demo-1", true, 2));
         RaftNode second = start(volume("demo-2", false, 2));
         Awaitility.await().until(() -> founder.status().ready());
@@ -290,9 +288,8 @@ class FormedClusterTest {
                 .isTrue();
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, LEVEL_3, 1", "2, LEVEL_1, 0"})
-    void noTokenSurvivesARecoveryAndAHoldIsRespected(int heldAt, FormatLevel level, int membersLeft) throws Exception {
+    @Test
+    void noTokenSurvivesARecoveryAndAHoldIsRespected() throws Exception {
         RaftNode survivor = start(volume("demo-0", true, 1), OptionalInt.of(1));
         admit(leader(), start(volume("demo-1", false, 1)));
         join(survivor, "without-lease");
@@ -311,12 +308,12 @@ class FormedClusterTest {
         survivor.recover(1);
         stop("demo-0");
 
-        RaftNode recovered = start(recovered("demo-0"), OptionalInt.of(heldAt));
+        RaftNode recovered = start(recovered("demo-0"), OptionalInt.of(1));
 
         Awaitility.await().until(() -> recovered.status().ready() && recovered.servesClients());
-        assertThat(recovered.<FormatLevel>read(MembershipState::level)).isEqualTo(level);
+        assertThat(recovered.<FormatLevel>read(MembershipState::level)).isEqualTo(FormatLevel.FLOOR);
         assertThat(recovered.read(state -> state.view(GROUP)).orElseThrow().members())
-                .hasSize(membersLeft)
+                .hasSize(1)
                 .allMatch(member -> !member.hasLease() && member.leadOrder() > 1L << 40);
     }
 

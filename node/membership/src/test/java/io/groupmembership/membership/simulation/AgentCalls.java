@@ -419,6 +419,7 @@ final class AgentCalls {
         hastyIdleMoves = 0;
         agent.state.lifecycle().slot().setAbortAction(() -> {
             boolean isHasty = action.watch().isIdle()
+                    && agent.wantsMembership
                     && agent.state.snapshot().state() == MemberState.FENCED
                     && world.now() - openedNanos < 5 * World.SECOND;
             hastyIdleMoves = isHasty && hastyIdleMoves == 0 ? before + 1 : 0;

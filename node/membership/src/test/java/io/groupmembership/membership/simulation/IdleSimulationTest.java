@@ -54,6 +54,12 @@ class IdleSimulationTest {
     }
 
     @Test
+    void theChecksAllowAFencedMemberToCloseItsStreamWhenItLeaves() {
+        assertThat(Simulation.run(Plan.ofIdle(1140), Parts.PRODUCTION).violation())
+                .isEmpty();
+    }
+
+    @Test
     void aChangeArrivesAtOnceAlthoughItsFirstPingIsLost() {
         check(noticeOf(1), group -> {
             for (Agent agent : group.idle) {
