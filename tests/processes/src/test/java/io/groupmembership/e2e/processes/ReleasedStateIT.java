@@ -55,7 +55,6 @@ class ReleasedStateIT {
         unpack(commit, how);
 
         cluster = startWithOneNodeLate(how, ReleasedStateIT::assertValues);
-        cluster = ProcessCluster.open(directory.resolve(how)).startAll();
 
         Group group = new Group(cluster, "kept");
         JsonNode view = group.view();
