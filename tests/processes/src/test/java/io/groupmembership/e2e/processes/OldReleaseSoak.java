@@ -56,8 +56,9 @@ class OldReleaseSoak {
             if (upgraded < needed) {
                 await().atMost(Nodes.TIMEOUT)
                         .ignoreExceptions()
-                        .until(() -> node.get(KEY).text().contains("delete all pods"));
-                assertThat(node.get(KEY).text()).contains(old.runningNodeIds());
+                        .untilAsserted(() -> assertThat(node.get(KEY).text())
+                                .contains("delete all pods")
+                                .contains(old.runningNodeIds()));
                 assertThat(node.get("/q/health/ready").status()).isEqualTo(503);
                 assertHandsTheLeadershipBack(old, node, nodeId);
                 assertThat(formatLevel(old)).isEqualTo(level);
