@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedObjectsIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path RELEASED = Kubernetes.HOME.resolve("tests/kubernetes/src/test/resources/released");
-    private static final String PAUSED = "groupmembership.io/paused";
 
     /** The operator may replace other objects, but these have what users would lose. */
     private static final Set<String> KEPT_KINDS =
@@ -57,14 +56,18 @@ class ReleasedObjectsIT {
         try (Namespace shop = new Namespace("released-" + commit)) {
             List<ObjectNode> objects = JSON.readerForListOf(ObjectNode.class)
                     .readValue(directory.resolve("objects.json").toFile());
-            objects.stream()
-                    .sorted(Comparator.comparing(
-                            object -> object.at("/metadata").has("ownerReferences")))
-                    .forEach(object -> restore(shop, object));
-            provideVolume(shop, "data-demo-0");
-            provideVolume(shop, "data-demo-2");
-
-            shop.kubectl("annotate", "gmc", "demo", PAUSED + "-");
+            SystemDeployment operator = SystemDeployment.named(kubernetes, "groupmembership-operator");
+            operator.scale(0);
+            try {
+                objects.stream()
+                        .sorted(Comparator.comparing(
+                                object -> object.at("/metadata").has("ownerReferences")))
+                        .forEach(object -> restore(shop, object));
+                provideVolume(shop, "data-demo-0");
+                provideVolume(shop, "data-demo-2");
+            } finally {
+                operator.restore();
+            }
 
             assertHasItsData(shop);
 
@@ -97,8 +100,6 @@ class ReleasedObjectsIT {
                     .ifPresent(known -> ((ObjectNode) owner).set("uid", known.at("/metadata/uid")));
         }
         switch (kind) {
-            case "GroupMembershipCluster" ->
-                metadata.withObjectProperty("annotations").put(PAUSED, "true");
             case "Service" -> {
                 if (!object.at("/spec/clusterIP").asText().equals("None")) {
                     object.withObjectProperty("spec").remove(List.of("clusterIP", "clusterIPs"));
