@@ -49,7 +49,7 @@ func startGm(here *workspace, launcher string, kind variant) (*gmCluster, error)
 	c := &gmCluster{variant: kind, here: here, launcher: launcher, data: filepath.Join(here.directory, fmt.Sprint("gm-", port))}
 	up := exec.Command(launcher, "up", "--data", c.data, "--base-port", strconv.Itoa(port))
 	if kind.secure {
-		up.Args = append(up.Args, "--tls")
+		up.Args = append(up.Args, "--tls", "--access", "open")
 	}
 	if kind.fast {
 		up.Args = append(up.Args, "--fast")

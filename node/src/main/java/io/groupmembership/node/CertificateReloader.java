@@ -1,5 +1,8 @@
 package io.groupmembership.node;
 
+import io.groupmembership.node.http.connection.ConnectionLimiter;
+import io.groupmembership.node.raft.ratis.RaftConnections;
+import io.groupmembership.node.tls.DroppedAuthorities;
 import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.node.tls.NodeTls;
 import io.quarkus.runtime.StartupEvent;
@@ -11,7 +14,10 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reloads this node's certificates while the node runs, even without connections, and warns before they expire. */
+/**
+ * Reloads this node's certificates while the node runs, even without connections, and warns before they expire. It ends
+ * the connections whose CA is no longer trusted.
+ */
 @ApplicationScoped
 class CertificateReloader {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
@@ -24,10 +30,15 @@ class CertificateReloader {
     void onStart(@Observes StartupEvent start, Vertx vertx, NodeTls tls) {
         tls.reloading().ifPresent(reloading -> {
             warnIfExpiring(reloading);
+            DroppedAuthorities dropped = reloading.droppedAuthorities();
             vertx.setPeriodic(
                     PERIOD.toMillis(),
                     _ -> vertx.executeBlocking(() -> {
                         tls.refresh();
+                        dropped.check().ifPresent(isUntrusted -> {
+                            ConnectionLimiter.closeIf(vertx, isUntrusted);
+                            RaftConnections.closeIf(isUntrusted);
+                        });
                         warnIfExpiring(reloading);
                         return true;
                     }));

@@ -17,7 +17,6 @@ import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.node.tls.PlainTextGuard;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
-import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.IOException;
@@ -55,13 +54,11 @@ public final class Main {
         // 10,000 times
         System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
         try {
+            SettingsCheck.checkText(Main::setting);
             // these are read again later; reading them here ends the process with a clear message if they are invalid
             NodeTls tls = NodeTls.of(setting("gm.tls-dir").map(Path::of), setting("gm.host"));
             NodeIdentity identity = awaitIdentity(required("gm.node-id"), Path.of(required("gm.data-dir")), tls);
-            Optional<Path> secrets = setting("gm.secrets-file").map(Path::of);
-            if (secrets.isPresent()) {
-                ClusterSecrets _ = SecretsFile.read(secrets, identity.clusterId());
-            }
+            setting("gm.secrets-file").map(Path::of).ifPresent(SecretsFile::read);
             setting("gm.traces")
                     .map(collector -> TracingSettings.forCollector(
                             collector, identity.nodeId(), setting("quarkus.otel.resource.attributes")))

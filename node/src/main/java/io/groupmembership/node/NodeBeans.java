@@ -7,6 +7,7 @@ import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.ReloadingSecrets;
+import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.raft.ProcessExit;
@@ -19,8 +20,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
+import java.nio.file.Path;
 import java.util.Optional;
-import org.eclipse.microprofile.config.ConfigProvider;
 
 /** Provides CDI beans for the parts of a node that are plain Java objects. */
 @ApplicationScoped
@@ -62,8 +63,7 @@ public class NodeBeans {
             Provider<AccessControl> access,
             Provider<PodSource> pods) {
         RaftNode raft = new RaftNode(identity, settings, tls.reloading(), ProcessExit.HALT);
-        raft.setOtherWarnings(
-                new NodeWarnings(settings, ConfigProvider.getConfig(), identity, tls, secrets, access, pods)::all);
+        raft.setOtherWarnings(new NodeWarnings(settings, identity, tls, secrets, access, pods)::all);
         return raft;
     }
 
@@ -84,8 +84,9 @@ public class NodeBeans {
     @Produces
     @Singleton
     ReloadingSecrets secrets(NodeIdentity identity, NodeSettings settings) {
-        return new ReloadingSecrets(
-                settings.secretsFile(), identity.clusterId(), settings.secretsGrace(), System::nanoTime);
+        Path file = settings.secretsFile()
+                .orElseGet(() -> SecretsFile.inDataDirectory(identity.dataDirectory(), identity.clusterId()));
+        return new ReloadingSecrets(file, settings.secretsGrace(), System::nanoTime);
     }
 
     @Produces

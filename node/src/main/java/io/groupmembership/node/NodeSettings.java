@@ -59,8 +59,8 @@ public interface NodeSettings {
     Optional<String> nodeLease();
 
     /**
-     * The file with the cluster's secrets, the same on all nodes; reloaded every ten seconds. Without it heartbeats are sealed with a
-     * key that anyone can compute.
+     * The file with the cluster's secrets, the same on all nodes; reloaded every ten seconds. If absent:
+     * heartbeat.secrets in the data directory.
      */
     Optional<Path> secretsFile();
 
@@ -103,21 +103,18 @@ public interface NodeSettings {
     /** The collector for traces, by OTLP over HTTP, as in {@code http://collector:4318}. Without it no traces are sent. */
     Optional<String> traces();
 
-    /** Whether the node may listen without TLS on addresses other than loopback. */
+    /** Whether the node may listen without TLS on addresses other than loopback. Access is then open by default. */
     @WithDefault("false")
     boolean insecure();
 
     /**
-     * The access control: open (everyone may do everything), policy (a file with tokens and rules) or kubernetes (its
-     * tokens and RBAC).
+     * The access control: open (everyone may do everything), certificate (everyone with a certificate of the CA may),
+     * policy (a file with tokens and rules) or kubernetes (its tokens and RBAC). If absent: policy with a policy file,
+     * otherwise certificate with TLS, otherwise open.
      */
-    @WithDefault("open")
-    String access();
+    Optional<String> access();
 
-    /**
-     * The file with tokens and rules, YAML or JSON; reloaded every ten seconds. Required with access=policy, unused
-     * otherwise.
-     */
+    /** The file with tokens and rules, YAML or JSON; reloaded every ten seconds. It turns access=policy on. */
     Optional<Path> policyFile();
 
     /** The API server in which pods are looked up. With access=kubernetes, it also checks tokens and rights. */
@@ -134,7 +131,7 @@ public interface NodeSettings {
      */
     Optional<String> allowedNamespaces();
 
-    /** Requests per second from one client address, if access is not open; bursts may be twice as large. */
+    /** Requests per second from one client address, with access=policy or kubernetes; bursts may be twice as large. */
     @WithDefault("5000")
     int addressRate();
 
@@ -144,13 +141,13 @@ public interface NodeSettings {
      */
     Optional<List<String>> trustedProxies();
 
-    /** Requests per second from one caller, if access is not open; bursts may be twice as large. */
+    /** Requests per second from one caller, with access=policy or kubernetes; bursts may be twice as large. */
     @WithDefault("2000")
     int callerRate();
 
     /**
      * The networks that members with tcp or http heartbeats may be in, as in 10.0.0.0/8. If absent: any network if
-     * access is open, otherwise only this machine.
+     * access is open or certificate, otherwise only this machine.
      */
     Optional<List<String>> probeNetworks();
 }

@@ -10,7 +10,6 @@ import jakarta.inject.Provider;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.config.Config;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,15 +28,13 @@ final class NodeWarnings {
 
     NodeWarnings(
             NodeSettings settings,
-            Config config,
             NodeIdentity identity,
             NodeTls tls,
             ReloadingSecrets secrets,
             Provider<AccessControl> access,
             Provider<PodSource> pods) {
         this.ofSettings = Stream.concat(
-                        SettingWarnings.ofHost(identity.self().host()).stream(),
-                        SettingWarnings.of(settings, config).stream())
+                        SettingWarnings.ofHost(identity.self().host()).stream(), SettingWarnings.of(settings).stream())
                 .toList();
         this.tls = tls;
         this.secrets = secrets;

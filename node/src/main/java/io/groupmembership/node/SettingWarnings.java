@@ -7,30 +7,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.config.Config;
 
 /**
- * Finds settings that are valid, but probably not what their author meant. They are only warnings, because earlier
- * releases ran with them. Each text ends with a colon and what to do.
+ * Finds settings that are valid, but probably not what their author meant.
+ * Each text ends with a colon and what to do.
  */
 final class SettingWarnings {
-    private static final List<String> DURATIONS =
-            List.of("gm.election-timeout", "gm.node-timeout", "gm.request-timeout", "gm.secrets-grace", "gm.tick");
     private static final Duration DEFAULT_LEASE = Duration.ofMillis(GroupPolicy.DEFAULT.leaseMillis());
     private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
     private SettingWarnings() {}
 
-    /** @param written has the settings as they were written */
-    static List<String> of(NodeSettings settings, Config written) {
+    static List<String> of(NodeSettings settings) {
         List<String> warnings = new ArrayList<>();
-        for (String name : DURATIONS) {
-            written.getOptionalValue(name, String.class)
-                    .map(String::strip)
-                    .filter(value -> value.matches("\\+?0*[1-9][0-9]*"))
-                    .ifPresent(value -> warnings.add(name + "=" + value + " has no unit, so it means " + value
-                            + " seconds: write " + value + "ms or " + value + "s"));
-        }
         if (settings.electionTimeout().compareTo(DEFAULT_LEASE) >= 0) {
             warnings.add(outlastsLeases("gm.election-timeout", settings.electionTimeout(), "the Raft leader", "500ms"));
         }

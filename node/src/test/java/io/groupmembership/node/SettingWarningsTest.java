@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,23 +18,11 @@ class SettingWarningsTest {
                 .withDefaultValue("gm.data-dir", "data")
                 .withDefaultValue(name, value)
                 .build();
-        return SettingWarnings.of(config.getConfigMapping(NodeSettings.class), config);
-    }
-
-    @Test
-    void millisecondsWithoutTheirUnitGetBothWarnings() {
-        assertThat(warnings("gm.election-timeout", "1000"))
-                .satisfiesExactly(
-                        unit -> assertThat(unit).contains("means 1000 seconds: write 1000ms or 1000s"),
-                        size -> assertThat(size).contains("is 1000 s, so if the Raft leader dies"));
+        return SettingWarnings.of(config.getConfigMapping(NodeSettings.class));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "gm.tick, 1, has no unit",
-        "gm.node-timeout, 2, has no unit",
-        "gm.request-timeout, 5, has no unit",
-        "gm.secrets-grace, 300, has no unit",
         "gm.election-timeout, 500m, can be fenced",
         "gm.node-timeout, 15s, can be fenced",
         "gm.request-timeout, 61s, clients wait"

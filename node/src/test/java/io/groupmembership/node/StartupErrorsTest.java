@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.groupmembership.node.identity.InvalidSetupException;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StartupErrorsTest {
     /** What starting with one setting like this comes to. */
     private static void start(String name, String value) {
+        SettingsCheck.checkText(asked -> Optional.of(value).filter(_ -> asked.equals(name)));
         NodeSettings settings = new SmallRyeConfigBuilder()
                 .addDiscoveredConverters()
                 .withMapping(NodeSettings.class)
@@ -28,6 +30,13 @@ class StartupErrorsTest {
     @CsvSource({
         "gm.tick, soon",
         "gm.tick, 3s",
+        "gm.tick, 1",
+        "gm.election-timeout, 1000",
+        "gm.node-timeout, 2",
+        "gm.request-timeout, 5",
+        "gm.secrets-grace, 300",
+        "gm.data-dir, 'data\r'",
+        "gm.host, 'gm\u001b1'",
         "gm.node-timeout, 10ms",
         "gm.request-timeout, 0s",
         "gm.election-timeout, -1s",

@@ -74,8 +74,8 @@ public class ControllerLifecycle {
     }
 
     void start(@Observes StartupEvent event) {
+        BareDurations.refuse(ConfigProvider.getConfig());
         executor.execute(this::checkVersion);
-        BareDurations.warnings(ConfigProvider.getConfig()).forEach(LOG::warn);
         if (settings.role() != OperatorSettings.Role.CONTROLLER) {
             return;
         }

@@ -15,6 +15,7 @@ import io.groupmembership.cli.show.Table;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.backup.BackupHeader;
 import io.groupmembership.protocol.cluster.ClusterFile;
+import io.groupmembership.protocol.cluster.RestoreClock;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -86,8 +87,8 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--recovery-epoch",
             paramLabel = "N",
             description =
-                    "Must be larger than any used before (default: that of the backup plus one). Set it if another"
-                            + " cluster was made from the same backup, so that no number is used twice.")
+                    "The lowest recovery epoch of the new cluster. It is also above the backup's, and at least the"
+                            + " number of days since 2026.")
     private Optional<Long> recoveryEpoch = Optional.empty();
 
     @Mixin
@@ -184,7 +185,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     "--recovery-epoch must be " + (header.recoveryEpoch() + 1) + " to " + MAX_RECOVERY_EPOCH + ", not "
                             + epoch);
         }
-        target.restore(backup, header, epoch);
+        target.restore(backup, header, Math.max(epoch, RestoreClock.epoch(System.currentTimeMillis())));
         return ExitCode.OK;
     }
 

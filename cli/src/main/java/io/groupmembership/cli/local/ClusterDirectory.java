@@ -86,7 +86,7 @@ public record ClusterDirectory(Path path) {
 
     /** The options that the existing files imply. */
     public SecurityOptions impliedOptions() {
-        return new SecurityOptions(tls().isEnabled(), Files.exists(policyFile()));
+        return new SecurityOptions(tls().isEnabled(), Files.exists(policyFile()), false);
     }
 
     /** The options that every start keeps; none if there is no cluster. */
@@ -96,7 +96,7 @@ public record ClusterDirectory(Path path) {
 
     private SecurityOptions options() throws IOException {
         if (!Files.exists(optionsFile())) {
-            return new SecurityOptions(false, nodesRememberPolicy());
+            return new SecurityOptions(false, nodesRememberPolicy(), false);
         }
         try {
             return Json.readFile(Files.readAllBytes(optionsFile()), SecurityOptions.class);
@@ -159,13 +159,13 @@ public record ClusterDirectory(Path path) {
         return path.resolve("policy.yaml");
     }
 
-    /** What is wrong with {@link #policyFile}, as reported by a node. The node still uses the previous policy. */
+    /** What is wrong with {@link #policyFile}, as reported by a node. The node still uses the previous rules. */
     public Optional<String> policyError(LocalNodes nodes) throws IOException {
         for (LocalNode node : nodes.running()) {
             try {
                 return Optional.of(policyFile() + ": "
                         + Files.readString(nodeDirectory(node.nodeId()).resolve("policy.mistake"))
-                        + ". The last valid policy stays in force");
+                        + ". The last valid rules, and the tokens that it still has, stay in force");
             } catch (NoSuchFileException e) {
                 // this node reports no mistake
             }

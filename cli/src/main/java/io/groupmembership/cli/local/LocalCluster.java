@@ -67,7 +67,8 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Creates certificates, so that the nodes use TLS only. Call this before the first start. */
     public void useTls() throws IOException {
-        directory.saveOptions(new SecurityOptions(true, directory.savedOptions().policy()));
+        SecurityOptions saved = directory.savedOptions();
+        directory.saveOptions(new SecurityOptions(true, saved.policy(), saved.open()));
     }
 
     public ClusterDirectory directory() {

@@ -92,6 +92,8 @@ public record NodeLaunch(
         if (kept.policy() || Files.exists(directory.policyFile())) {
             command.add("-Dgm.access=policy");
             command.add("-Dgm.policy-file=" + directory.policyFile());
+        } else if (kept.open()) {
+            command.add("-Dgm.access=open");
         }
         command.add("-jar");
         command.add(nodeJar.toString());

@@ -5,10 +5,13 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.RestoreFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
+import io.groupmembership.protocol.files.DurableFile;
 import io.groupmembership.protocol.files.PrivateDirectory;
+import io.groupmembership.protocol.files.PrivateFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -74,11 +77,13 @@ public final class RestoredDirectory {
             throws IOException {
         refuseIfUsed();
         ClusterFile cluster = new ClusterFile(UUID.randomUUID().toString(), name, founders);
+        byte[] secrets = SecretGenerator.text().getBytes(StandardCharsets.UTF_8);
         create(cluster, backup, files -> {
             for (ClusterFile.Node node : founders) {
                 Path volume = PrivateDirectory.create(files.nodeDirectory(node.nodeId()));
                 ClusterDirectory.write(
                         volume.resolve(RestoreFile.FILE_NAME), new RestoreFile(node.nodeId(), cluster, restored));
+                DurableFile.replace(volume.resolve(VolumeIdentity.SECRETS_FILE_NAME), secrets, PrivateFile.OWNER_ONLY);
             }
         });
         return cluster;

@@ -3,6 +3,7 @@ package io.groupmembership.cli.local;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,12 @@ public final class SecurityOptionRules {
     /** Which callers may do what. */
     public enum Access {
         OPEN,
-        POLICY
+        CERTIFICATE,
+        POLICY;
+
+        private String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** The options of the command line; empty if not given. */
@@ -42,9 +48,11 @@ public final class SecurityOptionRules {
             ClusterDirectory directory, SecurityOptions saved, SecurityOptions implied, Requested requested) {
         boolean tls = tls(directory, saved, implied, requested);
         boolean policy = policy(directory, saved, implied, requested);
-        if (policy && !tls && requested.wants(Access.POLICY)) {
+        if (!tls && (requested.wants(Access.POLICY) || requested.wants(Access.CERTIFICATE))) {
             throw new CliFailure(
-                    ExitCode.USAGE, "--access policy: requires --tls, because certificates identify the callers");
+                    ExitCode.USAGE,
+                    "--access " + requested.access().orElseThrow().word()
+                            + ": requires --tls, because certificates identify the callers");
         }
         if (policy && requested.wantsTls(false)) {
             throw new CliFailure(
@@ -52,7 +60,8 @@ public final class SecurityOptionRules {
                     "--no-tls: this cluster identifies its callers by certificates: add --access open to let everybody"
                             + " do everything");
         }
-        return new SecurityOptions(tls, policy);
+        boolean open = requested.access().map(Access.OPEN::equals).orElse(saved.open());
+        return new SecurityOptions(tls, policy, tls && !policy && open);
     }
 
     private static boolean tls(
@@ -77,11 +86,11 @@ public final class SecurityOptionRules {
     private static boolean policy(
             ClusterDirectory directory, SecurityOptions saved, SecurityOptions implied, Requested requested) {
         Path file = directory.policyFile();
-        if (requested.wants(Access.OPEN) && implied.policy()) {
+        if (requested.access().isPresent() && !requested.wants(Access.POLICY) && implied.policy()) {
             throw new CliFailure(
                     ExitCode.CONFLICT,
-                    "--access open: this cluster has a policy in " + file
-                            + ": move that file away to let everybody do everything");
+                    "--access " + requested.access().get().word() + ": this cluster has a policy in " + file
+                            + ": move that file away to continue without it");
         }
         if (saved.policy() && !implied.policy() && requested.access().isEmpty()) {
             throw new CliFailure(

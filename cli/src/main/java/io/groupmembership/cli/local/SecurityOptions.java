@@ -6,7 +6,8 @@ package io.groupmembership.cli.local;
  *
  * @param tls nodes use TLS only
  * @param policy callers may only do what the policy file allows
+ * @param open callers need no certificate, although nodes use TLS
  */
-public record SecurityOptions(boolean tls, boolean policy) {
-    static final SecurityOptions NONE = new SecurityOptions(false, false);
+public record SecurityOptions(boolean tls, boolean policy, boolean open) {
+    static final SecurityOptions NONE = new SecurityOptions(false, false, false);
 }

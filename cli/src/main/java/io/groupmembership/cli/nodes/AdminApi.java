@@ -15,6 +15,7 @@ import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.LeaderRequest;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.api.RecoverRequest;
+import io.groupmembership.protocol.api.SavedSecrets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -113,6 +114,15 @@ final class AdminApi {
 
     Optional<Answer> recover(URI node, RecoverRequest request) {
         return ApiClient.sendOnce(connector, node, request("POST", STATE + "/recover", request), RECOVER_TIMEOUT);
+    }
+
+    /** The secrets in the node's data directory; empty if it has none there, as a node of 0.6.0 never has. */
+    Optional<String> savedSecrets(URI node) {
+        Answer answer = new ApiClient(connector, List.of(node), WRITE_TIMEOUT).send(Request.get(STATE + "/secrets"));
+        return answer.status() == 204 || answer.status() == 404
+                ? Optional.empty()
+                : Optional.of(Json.read(ApiErrors.requireSuccess(answer).body(), SavedSecrets.class)
+                        .secrets());
     }
 
     Optional<Answer> form(URI node, FormRequest request) {

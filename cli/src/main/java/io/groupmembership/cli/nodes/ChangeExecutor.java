@@ -166,13 +166,11 @@ final class ChangeExecutor {
         FormRequest request = new FormRequest(
                 node.peerId(),
                 leader.clusterId(),
-                Optional.ofNullable(leader.clusterName())
-                        .orElseThrow(() -> new CliFailure(
-                                ExitCode.ERROR,
-                                leader.nodeId() + " does not report the cluster's name: is it an older version?")),
+                leader.clusterName(),
                 leader.recoveryEpoch(),
                 false,
-                1);
+                1,
+                api.savedSecrets(seen.leaderUrl()).orElse(null));
         return accepted(
                 "tell " + node.peerId() + " which cluster it belongs to", api.form(at, request), noAnswer(at), seen);
     }

@@ -5,6 +5,7 @@ import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.http.ApiErrors;
 import io.groupmembership.cli.http.TlsOptions;
+import io.groupmembership.cli.local.SecretGenerator;
 import io.groupmembership.cli.show.OutputOption;
 import io.groupmembership.client.http.Answer;
 import io.groupmembership.protocol.api.FormRequest;
@@ -26,7 +27,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "form",
         description = "Start a new cluster with a node that waits to be formed.",
-        footer = {"", "The cluster has one node and serves at once. Add more with gm nodes add."})
+        footer = {
+            "",
+            "The cluster has one node and serves at once. Add more with gm nodes add.",
+            "The cluster gets a random heartbeat secret, which gm nodes add passes on."
+        })
 final class NodesFormCommand implements Callable<Integer> {
     private static final int ONE_PEER = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -69,7 +74,9 @@ final class NodesFormCommand implements Callable<Integer> {
                     nodeId + " already belongs to cluster " + state.clusterId() + ": to add nodes, use gm nodes add");
         }
         String clusterId = UUID.randomUUID().toString();
-        Answer answer = api.form(node, new FormRequest(state.peerId(), clusterId, name, 0L, true, ONE_PEER))
+        Answer answer = api.form(
+                        node,
+                        new FormRequest(state.peerId(), clusterId, name, 0L, true, ONE_PEER, SecretGenerator.text()))
                 .orElseThrow(() -> AdminApi.noAnswer(node));
         ApiErrors.requireSuccess(answer);
         awaitLeader(api, node, state.peerId());

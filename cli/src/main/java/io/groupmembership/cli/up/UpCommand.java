@@ -76,9 +76,10 @@ public final class UpCommand implements Callable<Integer> {
 
     @Option(
             names = "--access",
-            paramLabel = "open|policy",
+            paramLabel = "open|certificate|policy",
             description = "With policy, which requires TLS, callers may only do what DIR/policy.yaml allows: at first"
-                    + " everything for administrators, nothing for others. Later starts keep this.")
+                    + " everything for administrators, nothing for others. Otherwise TLS requires a certificate,"
+                    + " unless this is open. Later starts keep this.")
     private Optional<SecurityOptionRules.Access> access = Optional.empty();
 
     @Option(names = "--detach", description = "Return when the cluster is ready; gm down stops it.")

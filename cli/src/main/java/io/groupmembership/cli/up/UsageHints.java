@@ -72,9 +72,9 @@ final class UsageHints {
         lines.add("  export GM_SERVER=" + urls.stream().map(URI::toString).collect(Collectors.joining(",")));
         tls.ifPresent(files -> {
             lines.add("  export GM_CA=" + quoted(files.ca()));
+            files.certificate().ifPresent(file -> lines.add("  export GM_CERTIFICATE=" + quoted(file)));
+            files.key().ifPresent(file -> lines.add("  export GM_KEY=" + quoted(file)));
             if (Files.exists(directory.policyFile())) {
-                files.certificate().ifPresent(file -> lines.add("  export GM_CERTIFICATE=" + quoted(file)));
-                files.key().ifPresent(file -> lines.add("  export GM_KEY=" + quoted(file)));
                 lines.add("The access policy is in " + directory.policyFile() + ".");
             }
         });

@@ -228,7 +228,7 @@ final class LocalClusterTest {
     void statusSaysWhyANodeHasEndedAndWhatIsWrongWithThePolicy() throws IOException {
         ClusterDirectory made = new ClusterDirectory(data());
         Files.createDirectories(made.path());
-        made.saveOptions(new SecurityOptions(false, true));
+        made.saveOptions(new SecurityOptions(false, true, false));
         made.create(
                 ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(FreePorts.clusterBase(), 1)),
                 TimingProfile.USUAL);
@@ -242,8 +242,9 @@ final class LocalClusterTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(run.err())
-                .isEqualTo("node-1 has ended: gm-node: the log is damaged\n" + made.policyFile()
-                        + ": rules[0].verbs (line 3) is required. The last valid policy stays in force\n");
+                .isEqualTo(
+                        "node-1 has ended: gm-node: the log is damaged\n" + made.policyFile()
+                                + ": rules[0].verbs (line 3) is required. The last valid rules, and the tokens that it still has, stay in force\n");
     }
 
     @Test

@@ -28,7 +28,7 @@ final class SecurityOptionRulesTest {
         directory = new ClusterDirectory(home.resolve("data"));
         ClusterFile cluster = ClusterDirectory.newClusterFile("local", LocalPorts.fromBase(7700, 1));
         Files.createDirectories(directory.path());
-        directory.saveOptions(new SecurityOptions(true, true));
+        directory.saveOptions(new SecurityOptions(true, true, false));
         directory.create(cluster, TimingProfile.USUAL);
     }
 
@@ -104,7 +104,7 @@ final class SecurityOptionRulesTest {
 
         keepsWhatLiesThere();
 
-        assertThat(directory.savedOptions()).isEqualTo(new SecurityOptions(true, true));
+        assertThat(directory.savedOptions()).isEqualTo(new SecurityOptions(true, true, false));
     }
 
     @Test

@@ -52,7 +52,8 @@ final class NodesFormCommandTest {
             CannedServer.Seen asked = node.seen().get(1);
             assertThat(asked.uri()).isEqualTo("/v1/raft/form");
             assertThat(asked.body())
-                    .contains("\"peerId\":\"node-1.some-volume\"", "\"clusterName\":\"shop\"", "\"founder\":true");
+                    .contains("\"peerId\":\"node-1.some-volume\"", "\"clusterName\":\"shop\"", "\"founder\":true")
+                    .containsPattern("\"secrets\":.*n2 [A-Za-z0-9+/]{43}=");
         }
     }
 

@@ -93,6 +93,15 @@ public sealed interface Command {
      */
     record DeleteNamespace(String namespace, boolean evicts) implements Command {}
 
+    /** Raises the format level. Nodes know this command from level 10 on. */
+    record RaiseLevel(FormatLevel level) implements Command {
+        public RaiseLevel {
+            if (!level.includes(FormatLevel.LEVEL_10)) {
+                throw new IllegalArgumentException("level " + level.number() + " has a raising command of its own");
+            }
+        }
+    }
+
     /** A change of one key. */
     sealed interface KvWrite extends Command {
         String key();

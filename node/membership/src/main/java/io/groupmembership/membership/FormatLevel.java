@@ -37,10 +37,12 @@ public enum FormatLevel {
      */
     LEVEL_8(8, 9),
     /** A standby can have a check of its own. */
-    LEVEL_9(9, 10);
+    LEVEL_9(9, 10),
+    /** Once a group has had a member with a lease, members without one don't lead it. */
+    LEVEL_10(10, 11);
 
     /** The highest level that this release knows. */
-    public static final FormatLevel LATEST = LEVEL_9;
+    public static final FormatLevel LATEST = LEVEL_10;
 
     /** The lowest level at which a node serves clients. It raises an older cluster to this one. */
     public static final FormatLevel FLOOR = LEVEL_8;
@@ -59,6 +61,7 @@ public enum FormatLevel {
     /** Returns the lowest level whose nodes can read this command. */
     public static FormatLevel of(Command command) {
         return switch (command) {
+            case Command.RaiseLevel(FormatLevel level) -> level;
             case Command.Join join
             when join.joiners().stream().anyMatch(joiner -> joiner.spec().hasStandbyCheck()) -> LEVEL_9;
             case Command.Rejoin rejoin when rejoin.probed().hasStandbyCheck() -> LEVEL_9;
@@ -123,6 +126,7 @@ public enum FormatLevel {
                         NO_GROUP,
                         MemberSpec.of("_", "_:1", HeartbeatMode.TCP, "_:1", Optional.empty(), Map.of())
                                 .withStandbyCheck());
+            case LEVEL_10 -> new Command.RaiseLevel(this);
         };
     }
 

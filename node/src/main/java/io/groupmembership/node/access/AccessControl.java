@@ -2,7 +2,6 @@ package io.groupmembership.node.access;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /**
  * Combines the authority that decides on access with the rate limits for callers. Neither applies if access is open.
@@ -10,10 +9,10 @@ import java.util.function.LongSupplier;
  * @param authority empty if access is open
  */
 public record AccessControl(Optional<AccessAuthority> authority, RateLimiter perAddress, RateLimiter perCaller) {
-    /** Access is open: everyone may do everything. */
-    public static AccessControl open() {
-        LongSupplier never = () -> 0;
-        return new AccessControl(Optional.empty(), new RateLimiter(1, never), new RateLimiter(1, never));
+    /** For a node whose callers may all do everything, so that limits would protect none from another. */
+    public static AccessControl withoutRateLimits(Optional<AccessAuthority> authority) {
+        RateLimiter unlimited = new RateLimiter(Integer.MAX_VALUE, System::nanoTime);
+        return new AccessControl(authority, unlimited, unlimited);
     }
 
     public boolean isOpen() {

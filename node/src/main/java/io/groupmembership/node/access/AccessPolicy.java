@@ -40,14 +40,29 @@ public final class AccessPolicy {
         }
     }
 
+    private final List<Token> tokens;
     private final Map<String, Caller> callers = new HashMap<>();
     private final List<Rule> rules;
+    private final List<String> warnings;
 
-    public AccessPolicy(List<Token> tokens, List<Rule> rules) {
+    /** @param warnings names in the file that match nothing */
+    AccessPolicy(List<Token> tokens, List<Rule> rules, List<String> warnings) {
         tokens.forEach(token -> callers.put(
                 token.sha256(),
                 new Caller(Caller.CredentialType.TOKEN, token.name(), "", token.groups(), Optional.empty())));
+        this.tokens = List.copyOf(tokens);
         this.rules = List.copyOf(rules);
+        this.warnings = List.copyOf(warnings);
+    }
+
+    /** Returns this policy with only the tokens that have one of these hashes. */
+    AccessPolicy retaining(Set<String> hashes) {
+        return new AccessPolicy(
+                tokens.stream().filter(token -> hashes.contains(token.sha256())).toList(), rules, warnings);
+    }
+
+    List<String> warnings() {
+        return warnings;
     }
 
     /** The caller with this token. The lookup uses a hash, so that its timing reveals nothing about a token. */

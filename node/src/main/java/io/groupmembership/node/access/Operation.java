@@ -13,6 +13,7 @@ import java.util.function.Predicate;
  *     the last may
  * @param nameOf the path parameters that form the name, joined by slashes
  * @param variant another right, which a {@code GET} needs instead if it has a certain query parameter
+ * @param queryParameters all that a write accepts
  */
 public record Operation(
         String method,
@@ -21,16 +22,18 @@ public record Operation(
         String resource,
         List<String> nameOf,
         boolean open,
-        Optional<Variant> variant) {
+        Optional<Variant> variant,
+        List<String> queryParameters) {
     /** The right that is needed if this parameter is true. */
     public record Variant(String parameter, String verb, String resource) {}
 
     static Operation of(String method, String path, String verb, String resource, String... nameOf) {
-        return new Operation(method, segments(path), verb, resource, List.of(nameOf), false, Optional.empty());
+        return new Operation(
+                method, segments(path), verb, resource, List.of(nameOf), false, Optional.empty(), List.of());
     }
 
     static Operation open(String method, String path) {
-        return new Operation(method, segments(path), "", "", List.of(), true, Optional.empty());
+        return new Operation(method, segments(path), "", "", List.of(), true, Optional.empty(), List.of());
     }
 
     Operation or(String parameter, String otherVerb, String otherResource) {
@@ -41,7 +44,12 @@ public record Operation(
                 resource,
                 nameOf,
                 open,
-                Optional.of(new Variant(parameter, otherVerb, otherResource)));
+                Optional.of(new Variant(parameter, otherVerb, otherResource)),
+                queryParameters);
+    }
+
+    Operation accepting(String... names) {
+        return new Operation(method, template, verb, resource, nameOf, open, variant, List.of(names));
     }
 
     static List<String> segments(String path) {

@@ -43,7 +43,8 @@ public final class Operations {
             Operation.of("POST", "/v1/limits", "update", "limits"),
             Operation.of("PUT", "/v1/limits", "update", "limits"),
             Operation.of("GET", "/v1/namespaces", "list", "namespaces"),
-            Operation.of("DELETE", "/v1/namespaces/{namespace}", "delete", "namespaces", "namespace"),
+            Operation.of("DELETE", "/v1/namespaces/{namespace}", "delete", "namespaces", "namespace")
+                    .accepting("evict"),
             Operation.of("GET", GROUP, "get", "groups", "group").or("watch", "watch", "groups"),
             Operation.of("DELETE", GROUP, "delete", "groups", "group"),
             Operation.of("GET", GROUP + "/prometheus", "get", "groups", "group"),
@@ -56,7 +57,8 @@ public final class Operations {
             Operation.of("PUT", GROUP + "/shards", "update", "policies", "group"),
             // a new stream ends the agent's, so reading needs the agent's right
             Operation.of("GET", OWN_SHARDS, "update", "members", "group", "memberId"),
-            Operation.of("POST", OWN_SHARDS, "update", "members", "group", "memberId"),
+            Operation.of("POST", OWN_SHARDS, "update", "members", "group", "memberId")
+                    .accepting("incarnation"),
             Operation.of("GET", "/v1/removals", "list", "removals"),
             Operation.of("GET", GROUP + "/removals", "list", "removals", "group"),
             Operation.of("GET", GROUP + "/leaders", "list", "removals", "group").or("brief", "get", "groups"),
@@ -64,8 +66,10 @@ public final class Operations {
             Operation.of("GET", GROUP + "/removals/{memberId}", "get", "removals", "group", "memberId"),
             Operation.of("POST", GROUP + "/members", "create", "members", "group"),
             Operation.of("POST", GROUP + "/members:batch", "create", "members", "group"),
-            Operation.of("POST", GROUP + "/members/{memberId}", "update", "members", "group", "memberId"),
-            Operation.of("DELETE", GROUP + "/members/{memberId}", "delete", "members", "group", "memberId"),
+            Operation.of("POST", GROUP + "/members/{memberId}", "update", "members", "group", "memberId")
+                    .accepting("incarnation"),
+            Operation.of("DELETE", GROUP + "/members/{memberId}", "delete", "members", "group", "memberId")
+                    .accepting("incarnation", "exitCode", "ranMillis", "revoke", "running", "instance", "fenced"),
             Operation.of("POST", GROUP + "/evidence", "create", "evidence", "group"),
             Operation.of("POST", GROUP + "/evidence:look", "create", "evidence", "group"),
             Operation.of("POST", GROUP + "/pods", "create", "evidence", "group"),
@@ -84,6 +88,7 @@ public final class Operations {
             Operation.of("GET", "/v1/backup", "get", "backups"),
             Operation.of("POST", "/v1/policy/check", "get", "policies"),
             Operation.of("POST", "/v1/raft/form", "create", "formations"),
+            Operation.of("GET", "/v1/raft/secrets", "get", "secrets"),
             Operation.of("POST", "/v1/raft/recover", "create", "recoveries"),
             Operation.of("POST", "/v1/raft/reset", "create", "resets"),
             Operation.of("PUT", "/v1/raft/configuration", "update", "configurations"),

@@ -9,117 +9,178 @@ import io.groupmembership.protocol.files.PrivateFile;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides on access by a policy file, which is reloaded while the node runs.
  *
- * <p>If the file has a mistake, the last good policy stays in force, even after a restart. The mistake is logged, is
- * among the {@link #warnings}, and is written to {@value #MISTAKE_FILE} beside the last good policy until it is fixed, so that gm status can show it.
+ * <p>If the file has a mistake or is missing, the last good policy stays in force, but only with the tokens that the
+ * file still has. The mistake is logged, is among the {@link #warnings}, and is written to {@value #MISTAKE_FILE} beside
+ * the last good policy until it is fixed, so that gm status can show it.
  */
 public final class PolicyFileAuthority implements AccessAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFileAuthority.class);
     static final String MISTAKE_FILE = "policy.mistake";
     private static final int MAX_KIB = 4 * 1024;
 
+    /** An editor may empty a file before it writes it, so a change counts only if it is still there after this time. */
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(1);
+
+    private static final Pattern COMMENT = Pattern.compile("(?m)(?<!\\S)#.*");
+    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+
     private final Path file;
-    private final Path lastGood;
+    private final Path lastGoodFile;
+    private final Runnable settle;
+
+    private AccessPolicy lastGood;
     private volatile AccessPolicy policy;
-    private String text;
-    private String problem = "";
+
+    /** What the file had when it last took effect; empty if it was missing. */
+    private Optional<ByteBuffer> applied;
+
+    private boolean isUnreadable;
+    private String mistake = "";
     private volatile Optional<String> reloadWarning = Optional.empty();
-    private volatile List<String> contentWarnings = List.of();
 
     /**
      * Reads the file. If it has a mistake, the last good policy stays in force, as on a running node.
      *
-     * @param lastGood where this node keeps the last good policy; it may be missing
+     * @param lastGoodFile where this node keeps the last good policy; it may be missing
      * @throws PolicyException if the file is missing, or if it has a mistake and there is no last good policy
      */
-    public PolicyFileAuthority(Path file, Path lastGood) {
+    public PolicyFileAuthority(Path file, Path lastGoodFile) {
+        this(file, lastGoodFile, PolicyFileAuthority::sleep);
+    }
+
+    /** @param settle waits between two reads of a changed file */
+    PolicyFileAuthority(Path file, Path lastGoodFile, Runnable settle) {
         this.file = file;
-        this.lastGood = lastGood;
-        try {
-            text = content(file);
-            policy = PolicyReader.read(text);
-            saveLastGood(text);
-            checkContent(text);
-            reportMistake("");
-        } catch (NoSuchFileException e) {
+        this.lastGoodFile = lastGoodFile;
+        this.settle = settle;
+        if (Files.notExists(file)) {
             throw new PolicyException("gm.policy-file " + file + " does not exist");
-        } catch (IOException | PolicyException e) {
-            problem = e.toString();
+        }
+        try {
+            applied = content(lastGoodFile);
+            lastGood = parse(applied);
+        } catch (IOException | PolicyException _) {
             try {
-                text = content(lastGood);
-                policy = PolicyReader.read(text);
-            } catch (IOException | PolicyException _) {
+                applied = content(file);
+                lastGood = parse(applied);
+            } catch (IOException | PolicyException e) {
                 throw new PolicyException("gm.policy-file " + file + ": " + reason(e));
             }
-            checkContent(text);
-            LOG.warn("gm.policy-file {}: {}. The last good policy stays in force", file, reason(e));
-            reportMistake(reason(e));
+            saveLastGood();
         }
+        policy = lastGood;
+        policy.warnings().forEach(LOG::warn);
+        reportMistake("");
+        refresh();
     }
 
     @Override
     public synchronized void refresh() {
         try {
-            String now = content(file);
-            if (!now.equals(text)) {
-                policy = PolicyReader.read(now);
-                text = now;
-                saveLastGood(now);
-                LOG.info("reloaded gm.policy-file {}", file);
-                checkContent(now);
+            Optional<ByteBuffer> now = content(file);
+            if (isUnreadable || !now.equals(applied)) {
+                settle.run();
+                if (now.equals(content(file))) {
+                    apply(now);
+                }
             }
-            if (!problem.isEmpty()) {
-                problem = "";
-                reportMistake("");
-            }
-        } catch (IOException | PolicyException e) {
-            String now = e.toString();
-            if (!now.equals(problem)) {
-                reportMistake(reason(e));
-                LOG.warn("gm.policy-file {}: {}. The previous policy stays in force", file, reason(e));
-                problem = now;
-            }
+        } catch (IOException e) {
+            isUnreadable = true;
+            reportMistake(reason(e));
         }
     }
 
-    private void checkContent(String valid) {
-        contentWarnings = PolicyWarnings.of(valid);
-        contentWarnings.forEach(LOG::warn);
+    private void apply(Optional<ByteBuffer> content) {
+        applied = content;
+        isUnreadable = false;
+        try {
+            lastGood = parse(content);
+            policy = lastGood;
+            saveLastGood();
+            LOG.info("reloaded gm.policy-file {}", file);
+            policy.warnings().forEach(LOG::warn);
+            reportMistake("");
+        } catch (IOException | PolicyException e) {
+            policy = lastGood.retaining(
+                    content.map(PolicyFileAuthority::hashesIn).orElse(Set.of()));
+            reportMistake(reason(e));
+        }
+    }
+
+    /** Finds what looks like a hash outside comments, in a file of any syntax and any encoding that extends ASCII. */
+    private static Set<String> hashesIn(ByteBuffer content) {
+        // UTF-16 has a NUL beside each of these characters
+        String text = new String(content.array(), StandardCharsets.ISO_8859_1).replace("\0", "");
+        return HASH.matcher(COMMENT.matcher(text).replaceAll("").toLowerCase(Locale.ROOT))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
+    }
+
+    private static void sleep() {
+        try {
+            Thread.sleep(SETTLING_TIME);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
     public List<String> warnings() {
         // after a failed reload, the other warnings would name the lines of an older file
-        return reloadWarning.map(List::of).orElse(contentWarnings);
+        return reloadWarning.map(List::of).orElse(policy.warnings());
     }
 
     private static String reason(Exception e) {
         return e instanceof IOException unread ? UnreadableFile.reason(unread) : String.valueOf(e.getMessage());
     }
 
-    private static String content(Path file) throws IOException {
-        return SavedText.utf8(SmallFile.read(file, MAX_KIB));
+    /** Returns the file's bytes; empty if it is missing. */
+    private static Optional<ByteBuffer> content(Path file) throws IOException {
+        try {
+            return Optional.of(ByteBuffer.wrap(SmallFile.read(file, MAX_KIB)));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
     }
 
-    /** @param mistake empty if the file is valid */
-    private void reportMistake(String mistake) {
-        reloadWarning = mistake.isEmpty()
+    private static AccessPolicy parse(Optional<ByteBuffer> content) throws IOException {
+        return PolicyReader.read(SavedText.utf8(content.orElseThrow(() -> new PolicyException("it does not exist"))
+                .array()));
+    }
+
+    /** @param now empty if the file is valid */
+    private void reportMistake(String now) {
+        reloadWarning = now.isEmpty()
                 ? Optional.empty()
                 : Optional.of("gm.policy-file " + file
-                        + " can't be loaded, so the previous tokens and rules stay in force: " + mistake);
-        Path mistakeFile = lastGood.resolveSibling(MISTAKE_FILE);
+                        + " can't be loaded, so the previous rules, and the tokens that it still has, stay in force: "
+                        + now);
+        if (!now.equals(mistake)) {
+            reloadWarning.ifPresent(LOG::warn);
+        }
+        mistake = now;
+        Path mistakeFile = lastGoodFile.resolveSibling(MISTAKE_FILE);
         try {
             if (mistake.isEmpty()) {
                 Files.deleteIfExists(mistakeFile);
@@ -131,14 +192,11 @@ public final class PolicyFileAuthority implements AccessAuthority {
         }
     }
 
-    private void saveLastGood(String good) {
+    private void saveLastGood() {
         try {
-            if (Files.exists(lastGood) && Files.readString(lastGood).equals(good)) {
-                return;
-            }
-            DurableFile.replace(lastGood, good.getBytes(StandardCharsets.UTF_8), PrivateFile.OWNER_ONLY);
+            DurableFile.replace(lastGoodFile, applied.orElseThrow().array(), PrivateFile.OWNER_ONLY);
         } catch (IOException e) {
-            LOG.warn("the policy can't be saved to {} for the next start: {}", lastGood, e.toString());
+            LOG.warn("the policy can't be saved to {} for the next start: {}", lastGoodFile, e.toString());
         }
     }
 

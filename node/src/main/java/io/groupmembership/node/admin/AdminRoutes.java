@@ -9,6 +9,7 @@ import io.groupmembership.node.api.groups.PolicyValidation;
 import io.groupmembership.node.api.state.StateWriter;
 import io.groupmembership.node.http.RequestGate;
 import io.groupmembership.node.http.auth.AccessGuard;
+import io.groupmembership.node.http.auth.WriteParameters;
 import io.groupmembership.node.http.body.BodyCollector;
 import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.memory.Quota;
@@ -20,6 +21,7 @@ import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.FormRequestDecision;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.RecoverRequestDecision;
+import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.configuration.RaftAdministration;
 import io.groupmembership.node.raft.replica.RaftStatus;
@@ -32,6 +34,7 @@ import io.groupmembership.protocol.api.LeaderRequest;
 import io.groupmembership.protocol.api.Policy;
 import io.groupmembership.protocol.api.RecoverRequest;
 import io.groupmembership.protocol.api.ResetRequest;
+import io.groupmembership.protocol.api.SavedSecrets;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -84,11 +87,10 @@ class AdminRoutes {
     Router router(Vertx vertx) {
         Router router = Router.router(vertx);
         router.route().handler(this::admit).failureHandler(AdminRoutes::fail);
-        if (!guard.isOpen()) {
-            router.route()
-                    .handler(http -> guard.admit(http, Operations.ADMIN_PORT))
-                    .failureHandler(AdminRoutes::fail);
-        }
+        router.route()
+                .handler(http -> guard.admit(http, Operations.ADMIN_PORT))
+                .handler(http -> WriteParameters.check(http, Operations.ADMIN_PORT))
+                .failureHandler(AdminRoutes::fail);
         BodyCollector.collect(router.route(), BODY_BYTES);
         serve(
                 router,
@@ -102,6 +104,7 @@ class AdminRoutes {
                 .handler(http -> ProblemResponses.send(http, Problems.methodNotAllowed(HttpMethod.GET.name())));
         serve(router, "/v1/policy/check", Map.of(HttpMethod.POST, this::checkPolicy));
         serve(router, "/v1/raft/form", Map.of(HttpMethod.POST, this::form));
+        serve(router, "/v1/raft/secrets", Map.of(HttpMethod.GET, this::savedSecrets));
         serve(router, "/v1/raft/recover", Map.of(HttpMethod.POST, this::recover));
         serve(router, "/v1/raft/reset", Map.of(HttpMethod.POST, this::reset));
         serve(router, "/v1/raft/configuration", Map.of(HttpMethod.PUT, this::changeConfiguration));
@@ -132,6 +135,17 @@ class AdminRoutes {
         });
         administration.acceptClusterSize(Objects.requireNonNull(request.minimumPeers()));
         return CompletableFuture.completedFuture(replica.status().state());
+    }
+
+    private CompletableFuture<?> savedSecrets(RoutingContext http) {
+        return http.vertx()
+                .executeBlocking(
+                        () -> SecretsFile.saved(identity.dataDirectory(), identity.clusterId())
+                                .map(SavedSecrets::new)
+                                .orElse(null),
+                        false)
+                .toCompletionStage()
+                .toCompletableFuture();
     }
 
     private CompletableFuture<?> recover(RoutingContext http) {

@@ -6,25 +6,32 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.node.access.Caller;
+import io.groupmembership.node.http.auth.WriteParameters;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.RequestId;
 import io.groupmembership.node.http.request.StrictJson;
+import io.groupmembership.node.http.request.WebPageGuard;
 import io.groupmembership.node.identity.ClusterFormation;
 import io.groupmembership.node.identity.InvalidSetupException;
+import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.api.FormRequest;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.NodePorts;
+import io.groupmembership.protocol.cluster.VolumeIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +108,11 @@ public final class BootstrapServer implements AutoCloseable {
     private void serveAdmin(HttpExchange exchange) throws IOException {
         Optional<VolumeMetadata> now = Optional.empty();
         try (exchange) {
+            Optional<ProblemException> refusal = refusal(exchange);
+            if (refusal.isPresent()) {
+                refuse(exchange, refusal.get());
+                return;
+            }
             switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
                 case "GET /v1/raft" -> answer(exchange, 200, StrictJson.write(state()));
                 case "POST /v1/raft/form" -> now = form(exchange);
@@ -110,6 +122,18 @@ public final class BootstrapServer implements AutoCloseable {
         }
         // only after the answer is sent, because this closes the ports
         now.ifPresent(formed::complete);
+    }
+
+    private Optional<ProblemException> refusal(HttpExchange exchange) {
+        URI uri = exchange.getRequestURI();
+        if (exchange.getRequestMethod().equals("POST")
+                && !Objects.toString(uri.getQuery(), "").isEmpty()) {
+            return Optional.of(
+                    WriteParameters.unknown(uri.getQuery().split("[=&]", -1)[0], List.of(), Optional.empty()));
+        }
+        return admin.getAddress().getAddress().isLoopbackAddress()
+                ? WebPageGuard.refusal(uri.getPath(), exchange.getRequestHeaders()::getFirst)
+                : Optional.empty();
     }
 
     /**
@@ -122,10 +146,16 @@ public final class BootstrapServer implements AutoCloseable {
             if (body.length > AdminRoutes.BODY_BYTES) {
                 throw Problems.bodyTooLarge(AdminRoutes.BODY_BYTES);
             }
-            Optional<ClusterFormation> wanted =
-                    AdminRoutes.decideFormation(volume, StrictJson.read(body, FormRequest.class));
+            FormRequest request = StrictJson.read(body, FormRequest.class);
+            Optional<ClusterFormation> wanted = AdminRoutes.decideFormation(volume, request);
             byte[] before = StrictJson.write(state());
             backup.beforeForming(wanted.orElseThrow(), self);
+            if (request.secrets() == null) {
+                // an earlier request may have failed after it had saved them
+                Files.deleteIfExists(dataDirectory.resolve(VolumeIdentity.SECRETS_FILE_NAME));
+            } else {
+                SecretsFile.save(dataDirectory, request.secrets());
+            }
             VolumeMetadata now = volume.form(wanted.orElseThrow(), dataDirectory);
             backup.afterForming();
             audit(exchange, "create", "formations");

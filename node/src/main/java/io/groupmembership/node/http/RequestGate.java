@@ -2,6 +2,7 @@ package io.groupmembership.node.http;
 
 import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.http.auth.AccessGuard;
+import io.groupmembership.node.http.auth.WriteParameters;
 import io.groupmembership.node.http.body.BodyCollector;
 import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.http.memory.Quota;
@@ -66,13 +67,12 @@ public class RequestGate {
 
     void install(@Observes Router router) {
         router.route().order(FIRST).handler(this::admit).failureHandler(RequestGate::fail);
-        if (!guard.isOpen()) {
-            // before bodies are collected, so that those of unauthorized callers are not buffered
-            router.route()
-                    .order(FIRST + 1)
-                    .handler(http -> guard.admit(http, Operations.CLIENT_PORT))
-                    .failureHandler(RequestGate::fail);
-        }
+        // before bodies are collected, so that those of unauthorized callers are not buffered
+        router.route()
+                .order(FIRST + 1)
+                .handler(http -> guard.admit(http, Operations.CLIENT_PORT))
+                .handler(http -> WriteParameters.check(http, Operations.CLIENT_PORT))
+                .failureHandler(RequestGate::fail);
         Route withBodies = router.route("/v1/*").order(FIRST + 2);
         BodyCollector.METHODS_WITH_BODY.forEach(withBodies::method);
         BodyCollector.collect(withBodies, Limits.BODY_BYTES);

@@ -2,6 +2,7 @@ package io.groupmembership.node.identity;
 
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.api.FormRequest;
+import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -58,6 +59,11 @@ public sealed interface FormRequestDecision {
         }
         if (minimumPeers < 1 || minimumPeers > 7) {
             return new Invalid("minimumPeers", "must be 1 to 7");
+        }
+        try {
+            Optional.ofNullable(request.secrets()).ifPresent(ClusterSecrets::parse);
+        } catch (IllegalArgumentException e) {
+            return new Invalid("secrets", "is not a secrets file: " + e.getMessage());
         }
         return of(volume, peerId, new ClusterFormation(clusterId, clusterName, recoveryEpoch, founder, minimumPeers));
     }

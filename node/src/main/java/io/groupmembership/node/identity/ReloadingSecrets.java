@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingSecrets.class);
 
-    private final Optional<Path> file;
+    private final Path file;
     private final long graceNanos;
     private final LongSupplier clock;
     private volatile ClusterSecrets current;
@@ -36,11 +35,11 @@ public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
      * @param clock returns the time in nanoseconds
      * @throws InvalidSetupException if the file can't be read or is invalid
      */
-    public ReloadingSecrets(Optional<Path> file, UUID clusterId, Duration grace, LongSupplier clock) {
+    public ReloadingSecrets(Path file, Duration grace, LongSupplier clock) {
         this.file = file;
         this.graceNanos = grace.toNanos();
         this.clock = clock;
-        this.current = SecretsFile.read(file, clusterId);
+        this.current = SecretsFile.read(file);
     }
 
     /** Returns the same object until something has changed. */
@@ -50,14 +49,11 @@ public final class ReloadingSecrets implements Supplier<ClusterSecrets> {
     }
 
     public synchronized void refresh() {
-        if (file.isEmpty()) {
-            return;
-        }
         try {
-            adopt(SecretsFile.parse(file.get()));
+            adopt(SecretsFile.parse(file));
             warning = Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            Optional<String> now = Optional.of("gm.secrets-file " + file.get()
+            Optional<String> now = Optional.of("gm.secrets-file " + file
                     + " can't be reloaded, and the previous secrets stay in use: "
                     + (e instanceof IOException unread ? UnreadableFile.reason(unread) : e.getMessage()));
             if (!now.equals(warning)) {

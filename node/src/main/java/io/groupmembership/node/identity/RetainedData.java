@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * old peer. The next start moves the files aside, and the renamed file last, so a crash only makes it repeat the move.
  */
 public final class RetainedData {
-    static final String DIRECTORY = "retained";
+    public static final String DIRECTORY = "retained";
     private static final String RESET_FILE = VolumeMetadata.FILE_NAME + ".reset";
 
     private RetainedData() {}

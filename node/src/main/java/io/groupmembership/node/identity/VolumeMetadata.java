@@ -39,7 +39,8 @@ public record VolumeMetadata(
     private static final Set<String> IGNORED_FILES =
             Set.of("lost+found", DataDirectoryLock.FILE_NAME, RetainedData.DIRECTORY);
 
-    private static final Set<String> RESTORE_FILES = Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME);
+    private static final Set<String> RESTORE_FILES =
+            Set.of(RestoreFile.FILE_NAME, VolumeIdentity.BACKUP_FILE_NAME, VolumeIdentity.SECRETS_FILE_NAME);
 
     /**
      * Creates the directory if it is missing, accessible only to its owner. Writes nothing into it.

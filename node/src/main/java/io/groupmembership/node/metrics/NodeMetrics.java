@@ -71,7 +71,8 @@ class NodeMetrics implements MeterBinder {
                 .register(registry);
         for (Subsystem part : Subsystem.values()) {
             Gauge.builder("gm.node.stalled", replica, from -> stalledSeconds(from.status(), part))
-                    .description("How long this part has had work and made no progress; 0 for the first 5 s")
+                    .description(
+                            "How long this part has had work and made no progress, if that is 5 s or more. For upgrade: how long old nodes have blocked it")
                     .baseUnit("seconds")
                     .tag("part", part.word())
                     .register(registry);

@@ -46,7 +46,10 @@ import io.groupmembership.node.schedule.PeriodicJobs;
 import io.groupmembership.node.tls.NodeCertificates;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.files.PrivateDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +124,7 @@ public final class RaftNode implements Replica {
     private final FormatLevelCap formatHold;
     private final PeerMailbox mailbox = new PeerMailbox();
     private final InboundReachability reachability;
-    private final SecurityWarnings warnings;
+    private final List<String> warnings;
     private volatile Supplier<List<String>> otherWarnings = List::of;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-retries").daemon().factory());
@@ -208,11 +211,11 @@ public final class RaftNode implements Replica {
     /** Starts the server. Ends the process if the volume is damaged, or belongs to another peer. */
     public void start() {
         disableRatisExit();
-        warnings.refresh();
-        warnings.all().forEach(LOG::warn);
+        warnings.forEach(LOG::warn);
         try {
             volume.beforeStart();
             admission.beforeStart();
+            closeToOthers();
             startServer();
             volume.afterStart();
         } catch (InvalidSetupException e) {
@@ -223,6 +226,21 @@ public final class RaftNode implements Replica {
                     takenPort.isPresent() ? ProcessExit.EXIT_CONFIGURATION : ProcessExit.EXIT_STORAGE,
                     takenPort.orElseGet(() ->
                             RaftStartFailure.explain(e, RaftSettings.storageDirectory(identity), identity.nodeId())));
+        }
+    }
+
+    /** A file system that refuses the change does not keep the node from starting. */
+    private void closeToOthers() throws IOException {
+        Path storage = Files.createDirectories(RaftSettings.storageDirectory(identity));
+        for (Path directory : List.of(storage, identity.dataDirectory().resolve(RetainedData.DIRECTORY))) {
+            try {
+                PrivateDirectory.closeToOthers(directory);
+            } catch (IOException e) {
+                LOG.warn(
+                        "other users may be able to read {}, because its mode can't be changed: {}",
+                        directory,
+                        e.toString());
+            }
         }
     }
 
@@ -303,14 +321,13 @@ public final class RaftNode implements Replica {
         PeriodicJobs.schedule(checks, Duration.ofMillis(VolumeSupervisor.PERIOD_MILLIS), this::checkVolumeOrStop);
     }
 
-    /** Stops the node if its files are gone. Otherwise saves its progress, and checks who can read the volume. */
+    /** Stops the node if its files are gone. Otherwise saves its progress. */
     private void checkVolumeOrStop() {
         boolean complete = !stopping && volumeSupervisor.checkFiles(this::stopWithoutFiles);
         // a stop may have begun while the check waited for the disk
         if (!complete || stopping) {
             return;
         }
-        warnings.refresh();
         division().ifPresent(volumeSupervisor::saveWatermark);
         committedIncarnation.saveIfHigher(holder.read(MembershipState::lastIncarnation));
         division().filter(_ -> caughtUp).ifPresent(admission::completeIfAdmitted);
@@ -656,7 +673,7 @@ public final class RaftNode implements Replica {
                                 RememberingResolver.warning().stream(),
                                 QueuedOutput.STANDARD.warning().stream(),
                                 otherWarnings.get().stream(),
-                                warnings.all().stream())
+                                warnings.stream())
                         .flatMap(Function.identity())
                         .toList());
     }

@@ -72,6 +72,10 @@ public final class NodeCertificates {
                 .toList();
     }
 
+    public DroppedAuthorities droppedAuthorities() {
+        return new DroppedAuthorities(authorities.material());
+    }
+
     public X509ExtendedKeyManager keyManager() {
         return keys;
     }

@@ -54,7 +54,7 @@ public final class PlainTextGuard {
         return decide(tls, !tls && isLoopback(bind), insecure);
     }
 
-    private static boolean isLoopback(String bind) {
+    public static boolean isLoopback(String bind) {
         try {
             return Arrays.stream(InetAddress.getAllByName(bind)).allMatch(InetAddress::isLoopbackAddress);
         } catch (UnknownHostException _) {

@@ -1,6 +1,7 @@
 package io.groupmembership.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyReaderTest {
     private static final String POLICY = """
@@ -27,6 +30,17 @@ class PolicyReaderTest {
 
     @TempDir
     Path directory;
+
+    /** What happens between two reads of a changed file. */
+    private Runnable meanwhile = () -> {};
+
+    private PolicyFileAuthority open(Path file) {
+        return new PolicyFileAuthority(file, directory.resolve("last-good"), () -> meanwhile.run());
+    }
+
+    private static boolean knows(PolicyFileAuthority policy, String token) {
+        return policy.authenticate(token).join() instanceof Authentication.Known;
+    }
 
     @Test
     void aRuleAllowsWhatItNamesAndNothingElse() {
@@ -74,12 +88,12 @@ class PolicyReaderTest {
     @Test
     void aBrokenFileKeepsThePolicyAndAGoodOneReplacesIt() throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
-        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = open(file);
 
         Path mistake = directory.resolve(PolicyFileAuthority.MISTAKE_FILE);
         assertThat(mistake).doesNotExist();
 
-        Files.writeString(file, "tokens: [");
+        Files.writeString(file, "]\n" + POLICY);
         policy.refresh();
         assertThat(policy.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
         assertThat(mistake).hasContent("the file is not valid YAML at line 1");
@@ -100,7 +114,6 @@ class PolicyReaderTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "[shop]|[&prod production, *prod]|a YAML alias, which is read as the name 'prod'",
                 "[shop]|['shop-*']|'shop-*', but patterns are not supported",
                 "[shop]|[Shop]|the namespace 'Shop', which can't exist",
                 "[shop]|['shop, bank']|the namespace 'shop, bank', which can't exist",
@@ -109,7 +122,7 @@ class PolicyReaderTest {
     void aNameThatDoesNotMeanWhatItSeemsToIsLoadedWithAWarning(String good, String doubtful, String words)
             throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY.replace(good, doubtful));
-        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = open(file);
 
         assertThat(policy.warnings()).singleElement().asString().startsWith("line 4 of gm.policy-file has " + words);
 
@@ -119,20 +132,108 @@ class PolicyReaderTest {
     }
 
     @Test
-    void anAliasOfAListIsNamedAsSuch() {
+    void aliasesAndMergeKeysMeanWhatTheySay() {
+        AccessPolicy policy = PolicyReader.read("""
+                rules:
+                  - &read {users: [a], verbs: &get [get], resources: [keys], namespaces: [&prod prod-copy]}
+                  - {users: [b], verbs: *get, resources: [keys], namespaces: [*prod]}
+                  - {<<: *read, users: [c]}
+                """);
+
+        for (String name : List.of("a", "b", "c")) {
+            assertThat(allows(policy, user(name), "get", "keys", "prod-copy")).isTrue();
+            assertThat(allows(policy, user(name), "get", "keys", "prod")).isFalse();
+        }
+    }
+
+    @Test
+    void aliasesAreResolvedWithinABound() {
+        String rule =
+                "- &r {verbs: [get], resources: [keys], namespaces: [a], users: [" + "u, ".repeat(2_000) + "u]}\n";
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> PolicyReader.read("rules: [{users: &all ['*'], verbs: *all}]"))
-                .withMessageStartingWith("rules[0].verbs (line 1) is a YAML alias");
+                .isThrownBy(() -> PolicyReader.read("rules:\n" + rule + "- *r\n".repeat(2_000)))
+                .withMessageContaining("limit of 2,000,000");
+        assertThatExceptionOfType(PolicyException.class)
+                .isThrownBy(() -> PolicyReader.read("rules: [&r {<<: *r}]"))
+                .withMessageContaining("nested too deeply");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "tokens:\n", "# all is commented out\n", "---\n", "{}"})
+    void anEmptyPolicyIsValidAndGrantsNothing(String empty) throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
+        PolicyFileAuthority policy = open(file);
+
+        Files.writeString(file, empty);
+        policy.refresh();
+
+        assertThat(knows(policy, "secret")).isFalse();
+        assertThat(policy.warnings()).isEmpty();
+        assertThat(knows(open(file), "secret")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "  # - {name: old, sha256: %s}\n"})
+    void aBrokenFileRevokesOnlyTheTokensThatItNoLongerHas(String remains) throws IOException {
+        String line = "  - {name: old, sha256: \"" + AccessPolicy.sha256("old") + "\"}\n";
+        Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY.replace("rules:", line + "rules:"));
+        PolicyFileAuthority running = open(file);
+        assertThat(knows(running, "old")).isTrue();
+
+        Files.writeString(file, POLICY.replace("rules:", remains.replace("%s", AccessPolicy.sha256("old")) + "rulez:"));
+        running.refresh();
+
+        for (PolicyFileAuthority policy : List.of(running, open(file))) {
+            assertThat(knows(policy, "old")).isFalse();
+            Authentication.Known ci =
+                    (Authentication.Known) policy.authenticate("secret").join();
+            assertThat(policy.decide(ci.caller(), new ResourceAttributes("get", "groups", "shop", ""))
+                            .join())
+                    .isInstanceOf(AccessDecision.Allow.class);
+        }
+    }
+
+    @Test
+    void aMissingFileRevokesAllTokensButAnUnreadableOneDoesNot() throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
+        PolicyFileAuthority policy = open(file);
+
+        Files.delete(file);
+        Files.createDirectory(file);
+        policy.refresh();
+        assertThat(knows(policy, "secret")).isTrue();
+
+        Files.delete(file);
+        policy.refresh();
+        assertThat(knows(policy, "secret")).isFalse();
+
+        Files.writeString(file, POLICY);
+        policy.refresh();
+        assertThat(knows(policy, "secret")).isTrue();
+        assertThat(policy.warnings()).isEmpty();
+    }
+
+    @Test
+    void aHalfWrittenFileLocksNobodyOut() throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
+        PolicyFileAuthority policy = open(file);
+        meanwhile = () -> assertThatCode(() -> Files.writeString(file, POLICY)).doesNotThrowAnyException();
+
+        Files.writeString(file, "");
+        policy.refresh();
+        assertThat(knows(policy, "secret")).isTrue();
+
+        Files.writeString(file, "");
+        assertThat(knows(open(file), "secret")).isTrue();
     }
 
     @Test
     void aBrokenFileKeepsThePolicyThroughARestartToo() throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
-        Path lastGood = directory.resolve("last-good");
-        new PolicyFileAuthority(file, lastGood);
+        open(file);
 
         Files.writeString(file, POLICY, StandardCharsets.UTF_16);
-        PolicyFileAuthority restarted = new PolicyFileAuthority(file, lastGood);
+        PolicyFileAuthority restarted = open(file);
         assertThat(restarted.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
         assertThat(restarted.warnings()).singleElement().asString().contains("can't be loaded");
 
@@ -142,28 +243,27 @@ class PolicyReaderTest {
 
         Files.delete(file);
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
+                .isThrownBy(() -> open(file))
                 .withMessage("gm.policy-file " + file + " does not exist");
     }
 
     @Test
     void aMistakeWithoutAPolicyBeforeIsNamedWithItsPlace() throws IOException {
         Path file = directory.resolve("policy.yaml");
-        Path lastGood = directory.resolve("last-good");
 
         Files.writeString(file, POLICY, StandardCharsets.UTF_16LE);
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
+                .isThrownBy(() -> open(file))
                 .withMessage("gm.policy-file " + file + ": it is not UTF-8: save it as UTF-8");
 
         Files.writeString(file, "tokens:\n- name: a\n  groups: []\n  sha256: abc\n");
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
+                .isThrownBy(() -> open(file))
                 .withMessageStartingWith("gm.policy-file " + file + ": tokens[0].sha256 (line 4) must be ");
 
         Files.writeString(file, "tokens: []\nrules:\n- users: [a]\n  verbs: [get]\n");
         assertThatExceptionOfType(PolicyException.class)
-                .isThrownBy(() -> new PolicyFileAuthority(file, lastGood))
+                .isThrownBy(() -> open(file))
                 .withMessage("gm.policy-file " + file + ": rules[0].resources (line 3) is required");
     }
 
@@ -173,7 +273,7 @@ class PolicyReaderTest {
         Path file = Files.writeString(
                 directory.resolve("policy.yaml"), "\uFEFF" + POLICY.replace(hash, hash.toUpperCase(Locale.ROOT)));
 
-        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = open(file);
 
         assertThat(policy.authenticate("secret").join()).isInstanceOf(Authentication.Known.class);
     }
@@ -184,7 +284,7 @@ class PolicyReaderTest {
         String hash = AccessPolicy.sha256("secret");
         Path file = Files.writeString(
                 directory.resolve("policy.yaml"), POLICY.replace(hash, AccessPolicy.sha256("secret\n")));
-        PolicyFileAuthority policy = new PolicyFileAuthority(file, directory.resolve("last-good"));
+        PolicyFileAuthority policy = open(file);
 
         assertThat(policy.authenticate("secret").join())
                 .isInstanceOfSatisfying(

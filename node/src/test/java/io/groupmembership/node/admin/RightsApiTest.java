@@ -318,7 +318,7 @@ class RightsApiTest {
         try {
             for (Call call : served) {
                 asked.clear();
-                send(Who.ADMINISTRATOR, call.with("any"));
+                send(Who.ADMINISTRATOR, call.with(call.method.matches("GET|HEAD") ? "any" : ""));
                 queries.put(
                         call,
                         asked.stream().map(RightsApiTest::switchedOn).collect(Collectors.toCollection(TreeSet::new)));

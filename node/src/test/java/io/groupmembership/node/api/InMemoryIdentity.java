@@ -4,7 +4,6 @@ import io.groupmembership.membership.detection.ClusterTiming;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.identity.NodeIdentity;
-import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.monitor.MemberKeyProvider;
 import io.groupmembership.node.tls.NodeTls;
 import io.groupmembership.protocol.cluster.ClusterFile;
@@ -42,7 +41,7 @@ public class InMemoryIdentity {
     @Produces
     @Singleton
     MemberKeyProvider memberKeys(NodeIdentity identity) {
-        ClusterSecrets secrets = SecretsFile.read(Optional.empty(), identity.clusterId());
+        ClusterSecrets secrets = ClusterSecrets.parse("1 " + "A".repeat(44));
         return new MemberKeyProvider(identity.clusterId(), () -> secrets);
     }
 

@@ -6,8 +6,12 @@ import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasSize;
 import static org.hamcrest.Matchers.nullValue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.node.access.Operation;
+import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.api.keys.KeyListResource;
 import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.protocol.Limits;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -15,9 +19,13 @@ import io.restassured.RestAssured;
 import io.restassured.response.Response;
 import io.restassured.specification.RequestSpecification;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
+import org.hamcrest.Matchers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,9 +96,14 @@ class KeyValueApiTest {
         "range_end=z, prefix=PREFIX",
         "flags=0&flags=42, its value",
         "value=new, body",
-        "ns=bank, the path names"
+        "ns=bank, the path names",
+        "namespace=staging, the path names",
+        "if-match=999, If-Match",
+        "token=999, if-leader",
+        "flags=0, its value",
+        "dry-run=true, takes no query parameters"
     })
-    void aParameterOfEtcdOrConsulIsRefusedWithOurEquivalent(String query, String advice) throws IOException {
+    void aWriteWithAParameterIsRefusedWithOurEquivalent(String query, String advice) throws IOException {
         put(given(), "old");
 
         for (String method : new String[] {"PUT ", "DELETE "}) {
@@ -103,11 +116,52 @@ class KeyValueApiTest {
     }
 
     @Test
-    void parametersThatChangeNothingAreIgnored() {
-        given().body("1")
-                .put(path + "?flags=0&recurse=false&lease=0&ttl=&prev_kv=true&trace=abc")
+    void everyWriteTakesExactlyTheParametersOfItsDescription() {
+        JsonNode paths = StrictJson.read(given().get("/q/openapi?format=json").asByteArray(), JsonNode.class)
+                .path("paths");
+        for (Operation operation : Operations.CLIENT_PORT.all()) {
+            if (!operation.method().equals("GET")) {
+                assertThat(paths
+                                .path(operation.path())
+                                .required(operation.method().toLowerCase(Locale.ROOT))
+                                .findParents("in")
+                                .stream()
+                                .filter(parameter ->
+                                        parameter.path("in").asText().equals("query"))
+                                .map(parameter -> parameter.path("name").asText()))
+                        .containsExactlyInAnyOrderElementsOf(operation.queryParameters());
+            }
+        }
+        given().delete("/v1/namespaces/default/groups/g/members/a?incarnation_id=999")
                 .then()
-                .statusCode(201);
+                .statusCode(400)
+                .body("detail", Matchers.containsString("takes only incarnation, exitCode"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "403, evil.example:7700, Origin: http://evil.example:7700",
+        "403, evil.example:7700, User-Agent: Mozilla/5.0",
+        "403, 127.0.0.1.evil.example, Accept-Language: en",
+        "403, 127.0.0.1:7700, Origin: https://evil.example",
+        "403, localhost:7700, Origin: null",
+        "200, localhost:8080, Origin: http://localhost:8080",
+        "200, [::1]:7700, User-Agent: Mozilla/5.0",
+        "200, tunnel.example:7700, User-Agent: curl/8"
+    })
+    void anOpenNodeOnLoopbackRefusesWebPagesOfOtherOrigins(int status, String host, String header) throws IOException {
+        String rest = " HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n" + header + "\r\n\r\n";
+
+        assertThat(statusLine(RestAssured.port, "GET /v1/groups" + rest)).contains(" " + status);
+        assertThat(statusLine(InMemoryNode.adminPort(), "GET /v1/raft" + rest)).contains(" " + status);
+        assertThat(statusLine(RestAssured.port, "GET /q/health/live" + rest)).contains(" 200");
+    }
+
+    private static String statusLine(int port, String request) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+        }
     }
 
     @Test

@@ -7,9 +7,9 @@ import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -29,8 +29,7 @@ class ReloadingSecretsTest {
 
     private ReloadingSecrets live(String text) throws IOException {
         write(text);
-        return new ReloadingSecrets(
-                Optional.of(file()), UUID.randomUUID(), GRACE, () -> TimeUnit.SECONDS.toNanos(nowSeconds));
+        return new ReloadingSecrets(file(), GRACE, () -> TimeUnit.SECONDS.toNanos(nowSeconds));
     }
 
     private Path file() {
@@ -133,11 +132,18 @@ class ReloadingSecretsTest {
     }
 
     @Test
-    void withoutAFileThereIsTheSecretOfTheClustersId() {
-        ReloadingSecrets secrets = new ReloadingSecrets(Optional.empty(), UUID.randomUUID(), GRACE, () -> 0);
+    void aClusterWithoutSecretsGetsAFileWithTheSecretOfItsIdThatItCanRotate() throws IOException {
+        UUID clusterId = new UUID(1, 2);
+        Path file = SecretsFile.inDataDirectory(directory, clusterId);
+        ReloadingSecrets secrets = new ReloadingSecrets(file, GRACE, () -> 0);
+        // as every release derives it
+        assertThat(file).hasContent("1 DAMaVZWhSdR95lVPQGhWNkLgEQzctIfmazUkNCZwCwI=");
+        assertThat(SecretsFile.saved(directory, clusterId)).isEmpty();
 
+        Files.writeString(file, "2 " + "A".repeat(44) + "\n", StandardOpenOption.APPEND);
         secrets.refresh();
 
-        assertThat(ids(secrets)).containsExactly(1);
+        assertThat(ids(secrets)).containsExactly(1, 2);
+        assertThat(SecretsFile.saved(directory, clusterId)).hasValue(Files.readString(file));
     }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,7 @@ class SecretsFileTest {
     Path directory;
 
     private ClusterSecrets read() {
-        return SecretsFile.read(Optional.of(directory.resolve("heartbeat")), CLUSTER);
+        return SecretsFile.read(directory.resolve("heartbeat"));
     }
 
     /** What a kubelet does: a new directory, and a link to it that is replaced in one step. */
@@ -44,7 +43,10 @@ class SecretsFileTest {
 
     @Test
     void withoutAFileTheKeyIdIsOne() {
-        assertThat(SecretsFile.read(Optional.empty(), CLUSTER).inUse().keyId()).isEqualTo(1);
+        assertThat(SecretsFile.read(SecretsFile.inDataDirectory(directory, CLUSTER))
+                        .inUse()
+                        .keyId())
+                .isEqualTo(1);
     }
 
     @Test

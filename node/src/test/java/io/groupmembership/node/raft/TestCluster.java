@@ -373,8 +373,8 @@ public final class TestCluster implements AutoCloseable {
         }
 
         @Override
-        public String access() {
-            return "open";
+        public Optional<String> access() {
+            return Optional.empty();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.groupmembership.node.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.KeyedCertificate;
@@ -11,10 +12,12 @@ import io.groupmembership.protocol.tls.TlsFiles;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLSocketFactory;
 import org.awaitility.Awaitility;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,11 +66,17 @@ class TlsPortsTest {
 
     /** As somebody who shows no certificate. */
     private HttpResponse<String> get(int port, String path) throws Exception {
+        return get(new TlsFiles(asAgent().ca(), Optional.empty(), Optional.empty()), port, path);
+    }
+
+    private TlsFiles asAgent() {
         caller(TestCertificates.agent(one));
-        TlsFiles nobody =
-                new TlsFiles(directory.resolve("caller").resolve("ca.crt"), Optional.empty(), Optional.empty());
+        return TlsFiles.in(directory.resolve("caller"));
+    }
+
+    private static HttpResponse<String> get(TlsFiles files, int port, String path) throws Exception {
         try (HttpClient http = HttpClient.newBuilder()
-                .sslContext(ReloadingTls.of(nobody).sslContext())
+                .sslContext(ReloadingTls.of(files).sslContext())
                 .connectTimeout(TIMEOUT)
                 .build()) {
             URI url = URI.create("https://127.0.0.1:" + port + path);
@@ -76,8 +86,10 @@ class TlsPortsTest {
     }
 
     @Test
-    void theClientPortServesCallersWithOrWithoutACertificate() throws Exception {
-        assertThat(get(httpPort, "/v1/raft").statusCode()).isEqualTo(200);
+    void withoutAPolicyTheClientPortRequiresACertificateOfTheCa() throws Exception {
+        assertThat(get(httpPort, "/v1/backup").statusCode()).isEqualTo(401);
+        assertThat(get(httpPort, "/q/health/live").statusCode()).isEqualTo(200);
+        assertThat(get(asAgent(), httpPort, "/v1/groups").statusCode()).isEqualTo(200);
         for (KeyedCertificate certificate :
                 List.of(TestCertificates.agent(one), TestCertificates.node(one), TestCertificates.administrator(one))) {
             assertThat(caller(certificate).http(httpPort)).isNotNull();
@@ -106,7 +118,7 @@ class TlsPortsTest {
 
     @Test
     void theMetricsSayWhenTheCertificateEnds() throws Exception {
-        assertThat(get(httpPort, "/q/metrics").body())
+        assertThat(get(asAgent(), httpPort, "/q/metrics").body())
                 .containsPattern("gm_tls_certificate_expiry_seconds(\\{[^}]*})? 1\\.\\d+E9")
                 .containsPattern("gm_tls_certificate_start_seconds(\\{[^}]*})? 1\\.\\d+E9")
                 .containsPattern("gm_tls_reload_failures_total(\\{[^}]*})? \\d");
@@ -148,6 +160,23 @@ class TlsPortsTest {
         // and once the first CA is dropped what it signed is refused
         TestCertificates.write(TlsNode.FILES, TestCertificates.node(two), two);
         Awaitility.await().atMost(TIMEOUT).until(() -> isRefused(steady, ADMIN_PORT) && isRefused(steady, httpPort));
+    }
+
+    @Test
+    void anOpenConnectionEndsOnceItsCaIsDropped() throws Exception {
+        SSLSocketFactory sockets = ReloadingTls.of(asAgent()).sslContext().getSocketFactory();
+        try (Socket socket = sockets.createSocket("127.0.0.1", httpPort)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write("GET /v1/watch HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+
+            TestCertificates.write(TlsNode.FILES, TestCertificates.node(two), two);
+
+            assertThat(CompletableFuture.runAsync(
+                            () -> catchThrowable(() -> socket.getInputStream().readAllBytes())))
+                    .succeedsWithin(TIMEOUT.multipliedBy(2));
+        }
     }
 
     private static boolean isRefused(TlsProbe probe, int port) {

@@ -1,6 +1,6 @@
 package io.groupmembership.operator.settings;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.smallrye.config.SmallRyeConfigBuilder;
 import org.eclipse.microprofile.config.Config;
@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class BareDurationsTest {
     @Test
-    void onlyANumberWithoutAUnitGetsAWarning() {
+    void onlyANumberWithoutAUnitIsRefused() {
         Config config = new SmallRyeConfigBuilder()
-                .withDefaultValue("gm.certificate-life", "90")
-                .withDefaultValue("gm.certificate-trust-wait", "5m")
+                .withDefaultValue("gm.certificate-life", "90d")
+                .withDefaultValue("gm.certificate-trust-wait", "5")
                 .build();
 
-        assertThat(BareDurations.warnings(config))
-                .containsExactly("gm.certificate-life=90 has no unit, so it means 90 seconds: add s, m, h or d");
+        assertThatThrownBy(() -> BareDurations.refuse(config))
+                .hasMessage("gm.certificate-trust-wait=5 has no unit: add s, m, h or d");
     }
 }

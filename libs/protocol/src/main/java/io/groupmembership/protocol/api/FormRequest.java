@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param recoveryEpoch the number of forced recoveries of the cluster
  * @param founder whether this node is the first of the cluster; exactly one is
  * @param minimumPeers clients are served once the configuration has reached this number of peers
+ * @param secrets the text of a secrets file, which the node uses unless it has gm.secrets-file
  */
 public record FormRequest(
         @Nullable String peerId,
@@ -18,4 +19,22 @@ public record FormRequest(
         @Nullable String clusterName,
         @Nullable Long recoveryEpoch,
         @Nullable Boolean founder,
-        @Nullable Integer minimumPeers) {}
+        @Nullable Integer minimumPeers,
+        @Nullable String secrets) {
+
+    /** A request for a node that has a secrets file of its own. */
+    public FormRequest(
+            @Nullable String peerId,
+            @Nullable String clusterId,
+            @Nullable String clusterName,
+            @Nullable Long recoveryEpoch,
+            @Nullable Boolean founder,
+            @Nullable Integer minimumPeers) {
+        this(peerId, clusterId, clusterName, recoveryEpoch, founder, minimumPeers, null);
+    }
+
+    @Override
+    public String toString() {
+        return "FormRequest[" + peerId + " of " + clusterId + "]";
+    }
+}

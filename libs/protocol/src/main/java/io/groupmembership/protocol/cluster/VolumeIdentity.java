@@ -25,6 +25,9 @@ public record VolumeIdentity(
     /** The name of the node's copy of its last valid access policy, in the same directory. */
     public static final String POLICY_FILE_NAME = "policy.last-good";
 
+    /** The name of the cluster's heartbeat secrets, in the same directory, for a node without gm.secrets-file. */
+    public static final String SECRETS_FILE_NAME = "heartbeat.secrets";
+
     /** Locked by the node that runs in the directory. */
     public static final String LOCK_FILE_NAME = "node.lock";
 

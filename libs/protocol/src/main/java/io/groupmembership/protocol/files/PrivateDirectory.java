@@ -3,11 +3,13 @@ package io.groupmembership.protocol.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** A directory that only its owner can enter, because the log in it has all values. */
 public final class PrivateDirectory {
+    private static final String MODE = "unix:mode";
+    private static final int SET_GROUP_ID = 1 << 10;
+
     private PrivateDirectory() {}
 
     /** Leaves an existing directory as it is. Missing parents get the usual permissions. */
@@ -23,17 +25,17 @@ public final class PrivateDirectory {
         return directory;
     }
 
-    /** Whether every user of this machine can enter the directory; false if that can't be found out. */
-    public static boolean isOpenToAll(Path directory) {
-        try {
-            for (Path part = directory.toRealPath(); part != null; part = part.getParent()) {
-                if (!Files.getPosixFilePermissions(part).contains(PosixFilePermission.OTHERS_EXECUTE)) {
-                    return false;
-                }
+    /**
+     * Takes all rights to a directory away from other users, if it exists. Its group keeps them only with the
+     * set-group-ID bit, by which Kubernetes marks a volume that is shared through {@code fsGroup}.
+     */
+    public static void closeToOthers(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            int mode = (Integer) Files.getAttribute(directory, MODE);
+            int others = (mode & SET_GROUP_ID) == 0 ? 0b111_111 : 0b111;
+            if ((mode & others) != 0) {
+                Files.setAttribute(directory, MODE, mode & ~others);
             }
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 }

@@ -5,6 +5,7 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.CommandRequest.IdempotencyKey;
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeaveReason;
@@ -80,6 +81,7 @@ public final class EntryCodec {
     private static final int LEAVE_WITH_EVIDENCE = 29;
     private static final int REPORT_SHARDS_WITH_FAILURES = 30;
     private static final int MOVE_LEAD = 31;
+    private static final int RAISE_LEVEL = 32;
 
     // tags of amendments
     private static final int DRAINED = 0;
@@ -294,6 +296,8 @@ public final class EntryCodec {
                         .putLong(incarnation)
                         .putBoolean(now);
             }
+            case Command.RaiseLevel(FormatLevel level) ->
+                out.putByte(RAISE_LEVEL).putByte(level.number());
             case Command.PutLimits(boolean whole, List<NamespaceLimitSetting> settings) ->
                 LimitCodec.write(out.putByte(PUT_LIMITS).putBoolean(whole), settings);
             case Command.DeleteNamespace(String namespace, boolean evicts) ->
@@ -353,6 +357,15 @@ public final class EntryCodec {
             case KEEPS_DRAIN -> new Command.Amendment.KeepsDrain();
             default -> throw new CorruptDataException("unknown tag of an amendment: " + tag);
         };
+    }
+
+    private static Command readRaiseLevel(WireReader in) {
+        int number = in.getByte();
+        try {
+            return new Command.RaiseLevel(FormatLevel.ofNumber(number));
+        } catch (IllegalArgumentException e) {
+            throw new CorruptDataException("a raise to format level " + number + ": a newer node wrote it", e);
+        }
     }
 
     private static Command readCommand(WireReader in) {
@@ -422,6 +435,7 @@ public final class EntryCodec {
                 new Command.IfOwner(readGroup(in), ShardCodec.readGrant(in), readKvWrite(in, in.getByte()));
             case MOVE_SEATS -> readSeatMoves(in);
             case PUT_LIMITS -> new Command.PutLimits(in.getBoolean(), LimitCodec.read(in));
+            case RAISE_LEVEL -> readRaiseLevel(in);
             case DELETE_NAMESPACE -> new Command.DeleteNamespace(in.getString(TEXT_BYTES), in.getBoolean());
             case MOVE_LEAD ->
                 new Command.MoveLead(

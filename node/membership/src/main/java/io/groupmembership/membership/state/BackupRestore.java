@@ -8,6 +8,7 @@ import io.groupmembership.membership.LeaveReason;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.MemberChangeType;
 import io.groupmembership.membership.RemovalRecord;
+import io.groupmembership.protocol.cluster.RestoreClock;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -37,7 +38,7 @@ public final class BackupRestore {
      *
      * @param clusterId the id of the new cluster
      * @param recoveryEpoch the epoch of the new cluster
-     * @param atMillis the time at which the new cluster was created, for display
+     * @param atMillis the time at which the new cluster was created; see {@link RestoreClock}
      * @throws IllegalArgumentException if the epoch is not a later one, or the cluster is the same
      */
     public static MembershipState of(MembershipState backup, UUID clusterId, long recoveryEpoch, long atMillis) {
@@ -48,8 +49,9 @@ public final class BackupRestore {
             throw new IllegalArgumentException("the recovery epoch must be " + (backup.recoveryEpoch() + 1) + " to "
                     + Command.Recover.MAX_EPOCH + ", not " + recoveryEpoch);
         }
-        EpochSequence sequence = new EpochSequence(recoveryEpoch, backup.joinCounter());
-        long floor = sequence.of(0);
+        long firstCount = RestoreClock.firstCount(recoveryEpoch, atMillis);
+        EpochSequence sequence = new EpochSequence(recoveryEpoch, Math.max(backup.joinCounter(), firstCount));
+        long floor = sequence.of(firstCount);
         KvStore store = new KvStore(backup.store().lastVersion());
         backup.store().all().forEach(store::restore);
         store.raiseVersions(floor);
@@ -57,7 +59,7 @@ public final class BackupRestore {
         MembershipState state = new MembershipState(
                 clusterId,
                 recoveryEpoch,
-                backup.joinCounter(),
+                sequence.joins(),
                 Math.max(backup.viewFloor(), floor),
                 backup.appliedIndex(),
                 new NodeTable(),
@@ -100,6 +102,7 @@ public final class BackupRestore {
         GroupState group =
                 new GroupState(before.key(), before.view(), before.changedAtMillis(), before.changedAtIndex());
         group.setOwnPolicy(before.ownPolicy());
+        group.setLeadNeedsLease(before.leadNeedsLease());
         ShardState shards = before.shards();
         if (shards != null && shards.nextCount() > 0) {
             group.shardsOrNew().setNextCount(shards.nextCount());

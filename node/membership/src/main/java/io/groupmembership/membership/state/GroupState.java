@@ -19,6 +19,7 @@ final class GroupState {
     private final MemberTable members = new MemberTable();
     private Optional<GroupPolicy> ownPolicy = Optional.empty();
     private @Nullable ShardState shards;
+    private boolean leadNeedsLease;
     private long heartbeatParts;
     private Usage counted = Usage.NONE;
     private long view;
@@ -94,6 +95,18 @@ final class GroupState {
         ownPolicy = policy;
     }
 
+    /**
+     * Returns whether only members with a lease may lead, because the group has had one. A member without a lease never
+     * learns that it leads, so it would keep the others from working.
+     */
+    boolean leadNeedsLease() {
+        return leadNeedsLease;
+    }
+
+    void setLeadNeedsLease(boolean needs) {
+        leadNeedsLease = needs;
+    }
+
     /** Returns the shards, or null if the group has none and no member requests any. */
     @Nullable ShardState shards() {
         return shards;
@@ -150,7 +163,7 @@ final class GroupState {
         namespaces.count(key.namespace(), counted, Usage.NONE);
     }
 
-    /** Returns whether only its view number would be lost if this group were dropped. */
+    /** Returns whether the group has no members and no settings, so that it may be dropped. */
     boolean isBlank() {
         return members.size() == 0 && ownPolicy.isEmpty() && shards == null;
     }

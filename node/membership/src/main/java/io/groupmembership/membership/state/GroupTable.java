@@ -19,6 +19,7 @@ final class GroupTable {
     private final NamespaceTable namespaces;
     private long viewFloor;
     private int memberCount;
+    private boolean prefersLeases;
 
     GroupTable(long viewFloor, NamespaceTable namespaces) {
         this.namespaces = namespaces;
@@ -58,6 +59,15 @@ final class GroupTable {
 
     TermTable terms() {
         return terms;
+    }
+
+    /** Returns whether a member with a lease makes its group {@linkplain GroupState#leadNeedsLease need one}. */
+    boolean prefersLeases() {
+        return prefersLeases;
+    }
+
+    void preferLeases() {
+        prefersLeases = true;
     }
 
     long longestLeaseMillis() {

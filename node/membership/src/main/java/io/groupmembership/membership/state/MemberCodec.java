@@ -74,6 +74,9 @@ final class MemberCodec {
                 Optional.ofNullable(group.shards())
                         .ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.LEVEL_8)));
             }
+            if (state.level().includes(FormatLevel.LEVEL_10)) {
+                out.putBoolean(group.leadNeedsLease());
+            }
         }
     }
 
@@ -91,6 +94,7 @@ final class MemberCodec {
         if (version >= SnapshotCodec.WITH_SHARDS && in.getBoolean()) {
             group.setShards(ShardState.read(in, version >= SnapshotCodec.WITH_LIMITS));
         }
+        group.setLeadNeedsLease(version >= SnapshotCodec.WITH_LEASED_LEAD && in.getBoolean());
         return group;
     }
 

@@ -408,7 +408,7 @@ class MemberRules {
                 updateEligibility(member, eligibility.with(eligibility.drained(), !ready), next);
             case Command.Amendment.Leads(boolean willing) ->
                 willing
-                        ? member.withEligibility(assignOrderIfEligible(member, eligibility))
+                        ? member.withEligibility(assignOrderIfEligible(member, eligibility, next.group()))
                         : member.withEligibility(eligibility.withOrder(LeadEligibility.NEVER));
             case Command.Amendment.GivesUp(long token) ->
                 isCurrentToken(token, eligibility)
@@ -437,7 +437,7 @@ class MemberRules {
                             : eligibility.withOrder(LeadEligibility.NEVER));
         }
         return member.withEligibility(
-                member.spec().hasAgent() ? eligibility : assignOrderIfEligible(member, eligibility));
+                member.spec().hasAgent() ? eligibility : assignOrderIfEligible(member, eligibility, next.group()));
     }
 
     boolean mayBelieveToLead(Member member, GroupState group) {
@@ -447,9 +447,13 @@ class MemberRules {
                         .isPresent();
     }
 
-    private LeadEligibility assignOrderIfEligible(Member member, LeadEligibility eligibility) {
+    private LeadEligibility assignOrderIfEligible(Member member, LeadEligibility eligibility, GroupState group) {
         boolean waits = eligibility.order() == LeadEligibility.NEVER && !eligibility.holdsBack(member.spec());
-        return waits ? eligibility.withOrder(nextOrder()) : eligibility;
+        return waits && !lacksLease(member, group) ? eligibility.withOrder(nextOrder()) : eligibility;
+    }
+
+    boolean lacksLease(Member member, GroupState group) {
+        return group.leadNeedsLease() && !member.hasLease();
     }
 
     /** Returns an order larger than that of any earlier leader. */

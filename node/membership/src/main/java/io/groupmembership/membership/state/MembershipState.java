@@ -183,11 +183,19 @@ public final class MembershipState {
     private Result apply(Command command, ApplyContext context) {
         TermTable terms = tables.groups().terms();
         boolean wasEnabled = terms.isEnabled();
+        boolean preferredLeases = tables.groups().prefersLeases();
         raiseLevel(FormatLevel.of(command));
         if (terms.isEnabled() && !wasEnabled) {
             tables.groups()
                     .all()
                     .forEach(group -> terms.begin(group, context.entry().leaderMillis()));
+        }
+        if (tables.groups().prefersLeases() && !preferredLeases) {
+            tables.groups().all().forEach(group -> {
+                ViewBuilder next = new ViewBuilder(tables, group, context);
+                next.requireLeaseIfAnyHasOne(group.members().inOrder());
+                next.install();
+            });
         }
         return switch (command) {
             case Command.Join join -> members.join(join, context);
@@ -213,6 +221,7 @@ public final class MembershipState {
             case Command.MoveLead move -> leads.move(move, context);
             case Command.Rejoin rejoin -> members.rejoin(rejoin, context);
             case Command.DeleteGroup delete -> members.deleteGroup(delete, context);
+            case Command.RaiseLevel _ -> new Result.Done();
             case Command.PutLimits put -> tables.namespaces().limits().put(put);
             case Command.DeleteNamespace delete -> new NamespaceDeletion(tables, members, keys).delete(delete, context);
         };
@@ -589,6 +598,9 @@ public final class MembershipState {
         }
         if (needed.includes(FormatLevel.LEVEL_4)) {
             tables.kept().enableTracking();
+        }
+        if (needed.includes(FormatLevel.LEVEL_10)) {
+            tables.groups().preferLeases();
         }
         // older nodes keep no reserve, and must arrive at the same state
         if (needed.includes(FormatLevel.LEVEL_8)) {

@@ -56,6 +56,7 @@ public final class SnapshotCodec {
     static final int WITH_SEATS = 7;
     static final int WITH_SHARDS = 8;
     static final int WITH_LIMITS = 9;
+    static final int WITH_LEASED_LEAD = 11;
 
     private static final int TEXT_BYTES = 4_096;
     private static final int ANY_COUNT = Integer.MAX_VALUE;

@@ -102,7 +102,7 @@ final class ViewBuilder {
                 null,
                 spec.standsBy() ? LeadEligibility.NOT_READY.withOrder(incarnation) : eligibility,
                 List.of());
-        if (spec.hasStandbyCheck()) {
+        if (spec.hasStandbyCheck() || (group.leadNeedsLease() && !member.hasLease())) {
             member = member.withEligibility(member.eligibility().withOrder(LeadEligibility.NEVER));
         }
         if (spec.joinsDrained() || tables.drains().has(group.key(), spec.memberId())) {
@@ -161,11 +161,49 @@ final class ViewBuilder {
         amended.add(member.forHistory());
     }
 
+    /** Takes all members without a lease out of line for good, if one of these members is the first to have a lease. */
+    void requireLeaseIfAnyHasOne(Iterable<Member> members) {
+        if (group.leadNeedsLease() || !tables.groups().prefersLeases()) {
+            return;
+        }
+        for (Member member : members) {
+            if (member.hasLease()) {
+                requireLease();
+                return;
+            }
+        }
+    }
+
+    private void requireLease() {
+        group.setLeadNeedsLease(true);
+        for (Member member : group.members().toArray()) {
+            if (member.hasLease() || member.leadOrder() == LeadEligibility.NEVER) {
+                continue;
+            }
+            Member follower = member.withEligibility(member.eligibility().withOrder(LeadEligibility.NEVER));
+            if (isNew(member)) {
+                group.members().replace(follower);
+            } else {
+                amend(
+                        follower,
+                        member.incarnation() == leaderBefore
+                                ? MemberChangeType.HANDED_OVER
+                                : MemberChangeType.PASSED_OVER);
+            }
+        }
+        // members of this very view are listed as they are now
+        joined.replaceAll(member -> group.members()
+                .byIncarnation(member.incarnation())
+                .map(Member::forHistory)
+                .orElse(member));
+    }
+
     /** Makes this the current view, records it in the history and emits its events, unless nothing has changed. */
     void install() {
         if (joined.isEmpty() && left.isEmpty() && amended.isEmpty()) {
             return;
         }
+        requireLeaseIfAnyHasOne(joined);
         tables.groups().addIfAbsent(group, context);
         group.advanceView(context.entry().leaderMillis(), context.logIndex());
         ViewChange change = new ViewChange(

@@ -1,5 +1,6 @@
 package io.groupmembership.membership.simulation;
 
+import io.groupmembership.membership.FormatLevel;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -48,6 +49,10 @@ record Fault(Kind kind, long atMillis, long seed) {
             case CRASH_SUSPECTING -> ofNodes.crashWhoeverSuspects();
             case STOP_LEADER_OF_CUT -> ofNodes.stopLeaderWithCut();
             case APPLICATIONS -> simulation.hasApplications = true;
+            case COMPLETE_UPGRADE ->
+                simulation
+                        .mostRecent()
+                        .ifPresent(node -> simulation.raft.propose(node, FormatLevel.LATEST.raisingCommand()));
             case JOBS -> simulation.hasJobs = true;
             case RECONNECT_APPLICATION -> ofLeaders.reconnectApplication();
             case SLOW_SHUTDOWN -> ofLeaders.shutDownSlowly();
@@ -162,6 +167,8 @@ record Fault(Kind kind, long atMillis, long seed) {
         FORCED_RECOVERY,
         /** A forced recovery has its first form, which old logs contain. */
         KEEP_TOKENS,
+        /** The cluster rises to the latest format level. */
+        COMPLETE_UPGRADE,
         RESTORE,
         COMMANDS,
         STANDBY_CHECKS,

@@ -1,6 +1,7 @@
 package io.groupmembership.membership.simulation;
 
 import io.groupmembership.membership.Command;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupView;
 import io.groupmembership.membership.Member;
@@ -83,6 +84,9 @@ final class LeadChecks {
     /** The tokens in views grow too, for members without an agent. Called for the first node with each view. */
     void onViewInstalled(Node node, GroupKey group) {
         node.state.leader(group).ifPresent(leader -> {
+            if (!leader.hasLease() && mustHaveLease(node.state, group)) {
+                throw new Violation("leaseless: " + leader.memberId() + " leads a view, ahead of members with a lease");
+            }
             Long before = latestOrders.put(group, leader.leadOrder());
             for (Agent agent : simulation.agents()) {
                 if (agent.options.standbyCheck().isPresent()
@@ -97,6 +101,11 @@ final class LeadChecks {
                         + ", after " + before);
             }
         });
+    }
+
+    private static boolean mustHaveLease(MembershipState state, GroupKey group) {
+        return state.level().includes(FormatLevel.LEVEL_10)
+                && state.view(group).orElseThrow().members().stream().anyMatch(Member::hasLease);
     }
 
     /** A leader is not interrupted for a priority soon after it has begun. */

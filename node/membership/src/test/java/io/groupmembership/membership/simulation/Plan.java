@@ -83,6 +83,15 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults).with(random.nextBoolean() ? Ending.ALL_IS_WELL : usual.ending);
     }
 
+    /** Like {@link #of} or {@link #ofLead}, in a cluster whose upgrade is completed at some time. */
+    static Plan ofUpgrade(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Plan usual = random.nextBoolean() ? of(seed) : ofLead(seed);
+        List<Fault> faults = new ArrayList<>(usual.faults);
+        faults.add(new Fault(Fault.Kind.COMPLETE_UPGRADE, random.nextLong(1_000, FAULTS_MILLIS / 2), 0));
+        return usual.with(faults);
+    }
+
     /** Like {@link #ofLead}, with checks, and commands that run only on the leader. */
     static Plan ofCommands(long seed) {
         SplittableRandom random = new SplittableRandom(seed);

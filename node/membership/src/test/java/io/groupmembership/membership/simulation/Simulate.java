@@ -32,7 +32,8 @@ public final class Simulate {
             Plan::ofChoices,
             Plan::ofOutlast,
             Plan::ofLiveness,
-            Plan::ofIdle);
+            Plan::ofIdle,
+            Plan::ofUpgrade);
 
     private Simulate() {}
 
@@ -73,9 +74,10 @@ public final class Simulate {
                         case "outlast" -> List.of(Plan::ofOutlast);
                         case "liveness" -> List.of(Plan::ofLiveness);
                         case "idle" -> List.of(Plan::ofIdle);
+                        case "upgrade" -> List.of(Plan::ofUpgrade);
                         default ->
                             throw new IllegalArgumentException(
-                                    "--only must be membership, lead, commands, standbys, jobs, seats, shards, mixed, agents, choices, outlast, liveness or idle");
+                                    "--only must be membership, lead, commands, standbys, jobs, seats, shards, mixed, agents, choices, outlast, liveness, idle or upgrade");
                     };
                 default -> throw new IllegalArgumentException(option + " is no option: " + OPTIONS);
             }

@@ -2,6 +2,7 @@ package io.groupmembership.membership.state;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Evidence;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.LeadEligibility;
@@ -96,7 +97,8 @@ final class AllTags {
                 new Command.DeleteNamespace("n", true),
                 new Command.Leave(group, "m", incarnation, EVIDENCE),
                 new Command.ReportShards(group, "m", 41, 42, List.of(grant), Optional.of(FAILURES)),
-                new Command.MoveLead(group, 41, "m", 42, true));
+                new Command.MoveLead(group, 41, "m", 42, true),
+                new Command.RaiseLevel(FormatLevel.LEVEL_10));
         return Stream.concat(policies, others).toList();
     }
 

@@ -14,10 +14,15 @@ import io.groupmembership.membership.RemovalRecord;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.membership.kv.KvEntry;
+import io.groupmembership.protocol.cluster.RestoreClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new cluster that begins from a backup knows what the other one knew, has none of its members, and none of its numbers. */
 class BackupRestoreTest {
@@ -135,6 +140,23 @@ class BackupRestoreTest {
         Result result = cluster.applyKeyed(2, 2, kept);
 
         assertThat(new TestCluster(restored()).applyKeyed(2, 2, kept)).isEqualTo(result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 3_600_000, 86_400_000, 900_000_000_000L})
+    void aLaterRestoreOfTheSameBackupHasLargerNumbers(long laterMillis) {
+        cluster.in(PAYMENTS, agent("a", 1));
+        List<MembershipState> restores = LongStream.of(AT, AT + laterMillis)
+                .mapToObj(at ->
+                        BackupRestore.of(TestCluster.restore(cluster.snapshot()), OTHER, RestoreClock.epoch(at), at))
+                .toList();
+        MembershipState first = restores.getFirst();
+        MembershipState second = restores.getLast();
+
+        assertThat(second.lastIncarnation()).isBetween(first.lastIncarnation() + 1_000, 1L << 53);
+        assertThat(second.viewNumber(PAYMENTS)).isGreaterThan(first.viewNumber(PAYMENTS));
+        assertThat(second.store().lastVersion()).isGreaterThan(first.store().lastVersion());
+        assertThat(second.lastIncarnation() >> 40).isEqualTo(second.recoveryEpoch());
     }
 
     @Test

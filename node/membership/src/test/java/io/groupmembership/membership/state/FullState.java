@@ -143,6 +143,7 @@ final class FullState {
         if (level.includes(FormatLevel.LEVEL_7)) {
             group.setShards(shards(members.get(0).incarnation(), members.get(1).incarnation()));
         }
+        group.setLeadNeedsLease(level.includes(FormatLevel.LEVEL_10));
         state.restore(group);
         for (GroupPolicy policy : AllTags.POLICIES) {
             if (level.includes(FormatLevel.of(new Command.PutPolicy(GROUP, policy)))) {

@@ -50,6 +50,10 @@ public final class SimulatedState {
             return false;
         }
 
+        default boolean leadNeedsNoLease() {
+            return false;
+        }
+
         default boolean bootKeepsEpoch() {
             return false;
         }
@@ -164,6 +168,11 @@ public final class SimulatedState {
         @Override
         boolean isCurrentToken(long token, LeadEligibility leading) {
             return mutation.givingUpIgnoresToken() || super.isCurrentToken(token, leading);
+        }
+
+        @Override
+        boolean lacksLease(Member member, GroupState group) {
+            return !mutation.leadNeedsNoLease() && super.lacksLease(member, group);
         }
 
         @Override

@@ -96,7 +96,6 @@ class KeyWriteHandler {
 
     private static KvCondition condition(RoutingContext http) {
         KeyParameters.refuseMistakenConditions(http);
-        ForeignParameters.refuse(http);
         return EntityTags.condition(
                 RequestHeaders.single(http.request(), "If-Match"),
                 RequestHeaders.single(http.request(), "If-None-Match"));

@@ -15,7 +15,9 @@ import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.ResourceNames;
+import io.groupmembership.node.http.request.WebPageGuard;
 import io.groupmembership.node.http.response.ProblemResponses;
+import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -42,8 +44,15 @@ public class AccessGuard {
     private final AccessAudit audit;
     private final Replica replica;
     private final HeartbeatKeyAccess outage;
+    private final boolean guardsAgainstPages;
 
-    AccessGuard(AccessControl control, AccessAudit audit, Replica replica, HeartbeatKeyAccess outage) {
+    AccessGuard(
+            AccessControl control,
+            AccessAudit audit,
+            Replica replica,
+            HeartbeatKeyAccess outage,
+            NodeIdentity identity) {
+        this.guardsAgainstPages = WebPageGuard.isNeededAt(identity.bind());
         this.outage = outage;
         this.control = control;
         this.audit = audit;
@@ -57,6 +66,13 @@ public class AccessGuard {
 
     /** Passes the request on, or answers it: 401, 403, 404, 405, 429 or 503. */
     public void admit(RoutingContext http, Operations served) {
+        if (isOpen()) {
+            Optional<ProblemException> refusal = guardsAgainstPages
+                    ? WebPageGuard.refusal(http.request().path(), http.request()::getHeader)
+                    : Optional.empty();
+            refusal.ifPresentOrElse(problem -> ProblemResponses.send(http, problem), http::next);
+            return;
+        }
         if (!control.perAddress().tryAcquire(audit.remote(http))) {
             audit.logDenied(http, Caller.ANONYMOUS, NO_ATTRIBUTES, "limited", "too many requests from this address");
             ProblemResponses.send(http, Problems.tooFast("too many requests from this address"));

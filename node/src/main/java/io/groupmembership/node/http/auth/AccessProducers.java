@@ -3,6 +3,8 @@ package io.groupmembership.node.http.auth;
 import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.access.AccessAuthority;
 import io.groupmembership.node.access.AccessControl;
+import io.groupmembership.node.access.AccessMode;
+import io.groupmembership.node.access.CertificateOnlyAuthority;
 import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.access.PolicyFileAuthority;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
@@ -36,20 +38,19 @@ public class AccessProducers {
     @Produces
     @Singleton
     AccessControl control(NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
-        Optional<AccessAuthority> authority = switch (settings.access()) {
-            case "open" -> Optional.empty();
-            case "policy" ->
+        AccessMode mode = AccessMode.of(settings);
+        Optional<AccessAuthority> authority = switch (mode) {
+            case OPEN -> Optional.empty();
+            case CERTIFICATE -> Optional.of(new CertificateOnlyAuthority());
+            case POLICY ->
                 Optional.of(new PolicyFileAuthority(
                         settings.policyFile()
                                 .orElseThrow(() -> new PolicyException("gm.access=policy requires gm.policy-file")),
                         settings.dataDir().resolve(VolumeIdentity.POLICY_FILE_NAME)));
-            case "kubernetes" -> Optional.of(kubernetes(settings, timeout, metrics));
-            default ->
-                throw new PolicyException(
-                        "gm.access must be open, policy or kubernetes, not '" + settings.access() + "'");
+            case KUBERNETES -> Optional.of(kubernetes(settings, timeout, metrics));
         };
-        if (authority.isEmpty()) {
-            return AccessControl.open();
+        if (!mode.hasRules()) {
+            return AccessControl.withoutRateLimits(authority);
         }
         return new AccessControl(
                 authority,
@@ -71,7 +72,7 @@ public class AccessProducers {
         try {
             return settings.probeNetworks()
                     .map(ProbeNetworks::of)
-                    .orElse(settings.access().equals("open") ? ProbeNetworks.ANY : ProbeNetworks.LOOPBACK);
+                    .orElse(AccessMode.of(settings).hasRules() ? ProbeNetworks.LOOPBACK : ProbeNetworks.ANY);
         } catch (IllegalArgumentException e) {
             throw new PolicyException(String.valueOf(e.getMessage()));
         }
@@ -104,7 +105,7 @@ public class AccessProducers {
     @Produces
     @Singleton
     PodSource pods(NodeSettings settings, ApiServerTimeout timeout) {
-        boolean needed = settings.access().equals("kubernetes");
+        boolean needed = AccessMode.of(settings) == AccessMode.KUBERNETES;
         if (!needed && !Files.isReadable(settings.kubernetesCredentials().resolve("token"))) {
             return PodSource.NONE;
         }

@@ -14,6 +14,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.quarkus.vertx.http.HttpServerStart;
 import io.vertx.core.Vertx;
@@ -34,6 +35,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 
 /**
  * Limits the number and the heap of the connections of each port, and gives each an {@link OutboundQueue}. If a port is
@@ -113,6 +116,19 @@ public final class ConnectionLimiter {
                             .ifPresentOrElse(one -> one.install(slowClients), () -> SlowClients.abort(earlier));
                 }
             });
+        });
+    }
+
+    /** Closes the TLS connections of both ports that have such a session; returns at once. */
+    public static void closeIf(Vertx vertx, Predicate<SSLSession> mustEnd) {
+        forEachChannel(((VertxInternal) vertx).getEventLoopGroup(), channel -> {
+            SslHandler tls = channel.pipeline().get(SslHandler.class);
+            // a connection without a parent leads to another server, with other CAs
+            if (channel.parent() != null
+                    && tls != null
+                    && mustEnd.test(tls.engine().getSession())) {
+                SlowClients.abort(channel);
+            }
         });
     }
 

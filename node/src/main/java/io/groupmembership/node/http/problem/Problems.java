@@ -3,6 +3,7 @@ package io.groupmembership.node.http.problem;
 import io.groupmembership.protocol.api.Problem;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,8 @@ public final class Problems {
 
     /** The header of refusals that are only temporary. */
     private static final Map<String, String> RETRY_SOON = Map.of("Retry-After", "1");
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private Problems() {}
 
@@ -193,6 +196,17 @@ public final class Problems {
     private static Problem problem(
             int status, String code, String detail, @Nullable String field, @Nullable Long incarnation) {
         return new Problem(
-                Problem.TYPE_PREFIX + code, code.replace('-', ' '), status, detail, field, incarnation, null);
+                Problem.TYPE_PREFIX + code,
+                code.replace('-', ' '),
+                status,
+                printable(detail),
+                field == null ? null : printable(field),
+                incarnation,
+                null);
+    }
+
+    /** A problem may quote the request, and is often shown in a terminal. */
+    private static String printable(String text) {
+        return CONTROL.matcher(text).replaceAll("?");
     }
 }

@@ -70,7 +70,8 @@ final class CommandPriority {
                 ordinary(fenced.group(), fenced.write().key());
             case Command.IfOwner fenced ->
                 ordinary(fenced.group(), fenced.write().key());
-            case Command.PutLimits _, Command.DeleteNamespace _, Command.Recover _ -> Optional.empty();
+            case Command.PutLimits _, Command.DeleteNamespace _, Command.Recover _, Command.RaiseLevel _ ->
+                Optional.empty();
         };
     }
 

@@ -37,7 +37,11 @@ final class CommandSize {
                 64 + leave.memberId().length() + 24 * leave.evidence().itemCount();
             case Command.MoveLead move -> 160 + move.memberId().length();
             case Command.Withdraw withdraw -> 64 + withdraw.memberId().length();
-            case Command.PutPolicy _, Command.PutShards _, Command.DeleteGroup _, Command.DeleteNamespace _ -> 128;
+            case Command.PutPolicy _,
+                    Command.PutShards _,
+                    Command.DeleteGroup _,
+                    Command.DeleteNamespace _,
+                    Command.RaiseLevel _ -> 128;
             case Command.PutLimits put -> 64 + 80 * put.settings().size();
             case Command.Rejoin rejoin -> 128 + rejoin.probed().packedBytes();
             case Command.NodeUp up -> 256;

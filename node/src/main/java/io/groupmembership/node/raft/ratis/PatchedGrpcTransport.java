@@ -37,6 +37,7 @@ public final class PatchedGrpcTransport implements RpcType {
             // the pings free what a dead connection has left on the server
             NettyServerBuilder server = builder.keepAliveTime(1, TimeUnit.MINUTES)
                     .callExecutor(GrpcCallExecutors.INSTANCE)
+                    .addTransportFilter(RaftConnections.FILTER)
                     .addStreamTracerFactory(transfers);
             NettyServerBuilder patched = types.contains(GrpcServices.Type.SERVER)
                     ? LogPositionService.addTo(

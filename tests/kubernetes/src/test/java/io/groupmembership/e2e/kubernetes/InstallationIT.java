@@ -192,10 +192,10 @@ class InstallationIT {
         Path file = directory.resolve(newest);
         namespace.kubectl("cp", "demo-backups:/backups/" + newest, file.toString());
 
-        String said = workstation.gm("restore", file.toString(), "--kubernetes", CLUSTER, "--recovery-epoch", "3");
+        String said = workstation.gm("restore", file.toString(), "--kubernetes", CLUSTER, "--recovery-epoch", "8001");
 
         assertThat(said)
-                .contains("restored cluster " + CLUSTER, "recovery epoch 3", "3 of 3 nodes are ready")
+                .contains("restored cluster " + CLUSTER, "recovery epoch 8001", "3 of 3 nodes are ready")
                 .doesNotContain(before);
         assertThat(warnings()).isEmpty();
         // the others have received the state, and don't need the founder

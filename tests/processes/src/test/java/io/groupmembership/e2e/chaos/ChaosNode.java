@@ -138,6 +138,7 @@ final class ChaosNode {
         launch.jvmArguments().ifPresent(file -> command.add("@" + file));
         launch.aotCache().ifPresent(file -> command.add("-XX:AOTCache=" + file));
         command.addAll(NodeLaunch.SILENT_CACHE);
+        command.add("-Dgm.access=open");
         command.addAll(launch.extraJvmArguments());
         command.add("-Dgm.node-id=" + nodeId);
         command.add("-Dgm.host=" + host());

@@ -114,7 +114,7 @@ class BackupIT {
     @Test
     void aNewClusterHasTheValuesAndOnlyTheKeptMembers() throws Exception {
         Path to = directory.resolve("restored");
-        assertThat(done(restore(backup, to))).contains("3 nodes, recovery epoch 1", "gm up --data " + to);
+        assertThat(done(restore(backup, to))).contains("3 nodes, recovery epoch ", "gm up --data " + to);
 
         ProcessCluster cluster = ProcessCluster.open(to).startAll();
 

@@ -199,17 +199,16 @@ class MistakesIT {
     }
 
     @Test
-    void whatLeavesANodeOpenIsNamed() throws Exception {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Node node = startFormed(Map.of("GM_POLICY_FILE", "deny-all.yaml", "GM_ACCES", "policy"));
-        String[] mistakes = {"gm.policy-file has no effect", "GM_ACCES is unknown", "known one is GM_ACCESS"};
+    void whatLeavesANodeOpenIsNamedAndTheLogIsPrivateInAnyDirectory() throws Exception {
+        Files.setPosixFilePermissions(Files.createDirectory(data()), PosixFilePermissions.fromString("rwxr-xr-x"));
+        Node node = startFormed(Map.of("GM_CALLER_RATE", "5", "GM_ACCES", "policy"));
+        String[] mistakes = {"gm.caller-rate has no effect", "GM_ACCES is unknown", "known one is GM_ACCESS"};
 
         node.output().await(mistakes);
-        assertThat(gm("check").out()).contains(mistakes).doesNotContain("chmod");
-
-        Files.setPosixFilePermissions(data(), PosixFilePermissions.fromString("rwxr-xr-x"));
-        await().atMost(Nodes.TIMEOUT).until(() -> gm("check").out().contains("chmod o-rx " + data()));
-        System.out.println(gm("check"));
+        assertThat(gm("check").out()).contains(mistakes);
+        assertThat(Files.getPosixFilePermissions(data().resolve("raft")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(data().resolve("heartbeat.secrets")).content().containsPattern("\n2 \\S{44}\n");
     }
 
     @Test
@@ -217,8 +216,8 @@ class MistakesIT {
         Path secrets = directory.resolve("secrets");
         String valid = "1 " + Base64.getEncoder().encodeToString(new byte[32]) + "\n";
         Files.writeString(secrets, valid);
-        Node node = startFormed(Map.of("GM_REQUEST_TIMEOUT", "5", "GM_SECRETS_FILE", secrets.toString()));
-        String[] mistakes = {"gm.request-timeout=5 has no unit", "gm.secrets-file " + secrets + " can't be reloaded"};
+        Node node = startFormed(Map.of("GM_REQUEST_TIMEOUT", "5m", "GM_SECRETS_FILE", secrets.toString()));
+        String[] mistakes = {"gm.request-timeout is 300 s", "gm.secrets-file " + secrets + " can't be reloaded"};
 
         Files.writeString(secrets, "1 typo");
 

@@ -75,6 +75,11 @@ class ThreeMachinesIT {
         eventually(first, CHECK, "3 nodes; 1 more may fail");
         first.type(adding.subList(2, adding.size()));
 
+        String secrets = "/var/lib/groupmembership/node/heartbeat.secrets";
+        for (PackageMachine machine : List.of(first, second, third)) {
+            machine.type("sudo grep -q '^2 ' " + secrets, "");
+        }
+
         // the first node may fail, and the others reach it when it is back
         first.type("sudo systemctl stop groupmembership-node", "");
         eventually(second, "gm kv put late without-first --server 10.0.0.2:7700", "late");

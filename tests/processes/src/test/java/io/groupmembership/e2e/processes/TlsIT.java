@@ -1,6 +1,7 @@
 package io.groupmembership.e2e.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.certificates.CertificateRequest;
@@ -158,7 +159,7 @@ class TlsIT {
         OpensslIssuer issuer = OpensslIssuer.create(own);
         Path data = own.resolve("data");
         CertificateDirectory set = new ClusterDirectory(data).tls().certificates();
-        ProcessCluster cluster = ProcessCluster.create(data);
+        ProcessCluster cluster = ProcessCluster.create(data, "-Dgm.access=open");
         Iterator<KeyForm> forms =
                 List.of(KeyForm.RSA_PKCS1, KeyForm.P521_SEC1, KeyForm.ED25519).iterator();
         for (String nodeId : cluster.nodeIds()) {
@@ -208,7 +209,7 @@ class TlsIT {
     void noRequestFailsAndNobodyGoesWhileTheCaIsChanged() throws Exception {
         // given three nodes and three agents over TLS, and requests
         CertificateDirectory set = new ClusterDirectory(directory).tls().certificates();
-        ProcessCluster cluster = ProcessCluster.create(directory);
+        ProcessCluster cluster = ProcessCluster.create(directory, "-Dgm.access=open");
         set.create("first", LIFE, Instant.now());
         issue(set, "admin", CertificateRequest.ADMINISTRATORS);
         cluster.startAll();
@@ -252,7 +253,12 @@ class TlsIT {
         letAllRead(requests);
 
         // and the old one is dropped
+        HttpClient stale = client(context(old, set));
+        assertThat(status(stale, urls.getFirst())).isEqualTo(200);
         renew(set, "--drop-old-ca");
+        await("its connections end")
+                .atMost(ProcessCluster.TIMEOUT)
+                .untilAsserted(() -> assertThatIOException().isThrownBy(() -> status(stale, urls.getFirst())));
         letAllRead(requests);
 
         // then certificates of the old one are refused, and all others go on as they were

@@ -55,6 +55,15 @@ class UpTlsIT {
         return data().resolve("tls/ca.crt").toString();
     }
 
+    private static Map<String, String> administrator() {
+        Path files = data().resolve("tls/admin");
+        return Map.of(
+                "GM_SERVER", servers,
+                "GM_CA", ca(),
+                "GM_CERTIFICATE", files.resolve("tls.crt").toString(),
+                "GM_KEY", files.resolve("tls.key").toString());
+    }
+
     @BeforeAll
     static void up() throws Exception {
         List<NodePorts> ports = LocalPorts.fromBase(FreePorts.clusterBase(), 3);
@@ -80,7 +89,7 @@ class UpTlsIT {
     }
 
     private static String done(String... arguments) throws IOException, InterruptedException {
-        GmRun run = GmRun.of(directory, Map.of("GM_SERVER", servers, "GM_CA", ca()), arguments);
+        GmRun run = GmRun.of(directory, administrator(), arguments);
         assertThat(run.status()).as("%s", run).isZero();
         return run.out();
     }
@@ -109,11 +118,18 @@ class UpTlsIT {
     }
 
     @Test
-    void anAgentJoinsOverTlsAndAWatchSeesIt() throws Exception {
-        GmRun.Running watch = GmRun.start(
-                directory, Map.of("GM_SERVER", servers, "GM_CA", ca()), "watch", "--events", "40", "-o", "json");
+    void aClientWithoutACertificateGetsNothing() throws Exception {
+        GmRun put = GmRun.of(directory, Map.of("GM_SERVER", servers, "GM_CA", ca()), "kv", "put", "stranger", "1");
 
-        AgentProcess agent = AgentProcess.join(directory, Map.of("GM_CA", ca()), servers, "encrypted", "a");
+        assertThat(put.status()).as("%s", put).isNotZero();
+        assertThat(put.err()).contains("needs a client certificate");
+    }
+
+    @Test
+    void anAgentJoinsOverTlsAndAWatchSeesIt() throws Exception {
+        GmRun.Running watch = GmRun.start(directory, administrator(), "watch", "--events", "40", "-o", "json");
+
+        AgentProcess agent = AgentProcess.join(directory, administrator(), servers, "encrypted", "a");
 
         assertThat(agent.incarnation()).isPositive();
         assertThat(done("members", "encrypted")).contains("a ");
@@ -122,13 +138,7 @@ class UpTlsIT {
         agent.terminate();
         assertThat(agent.exitStatus()).isZero();
         await().atMost(ProcessCluster.TIMEOUT)
-                .until(() -> !GmRun.of(
-                                directory,
-                                Map.of("GM_SERVER", servers, "GM_CA", ca()),
-                                "members",
-                                "encrypted",
-                                "-o",
-                                "json")
+                .until(() -> !GmRun.of(directory, administrator(), "members", "encrypted", "-o", "json")
                         .out()
                         .contains("\"a\""));
     }
