@@ -36,6 +36,7 @@ class CertificateReloader {
                     _ -> vertx.executeBlocking(() -> {
                         tls.refresh();
                         dropped.check().ifPresent(isUntrusted -> {
+ LOG.info("ca.crt has changed, so connections with a certificate that is no longer trusted are closed");
                             ConnectionLimiter.closeIf(vertx, isUntrusted);
                             RaftConnections.closeIf(isUntrusted);
                         });

@@ -292,6 +292,23 @@ class WhileLeaderTest extends AgentProcesses {
         assertThat(node.watchesSeen().getLast().lastEventId()).isEqualTo("2");
     }
 
+    /** A node that has forgotten a view begins its stream with the present one. */
+    @Test
+    void aJobDoesNotRunIfTheReplayLacksAView() throws Exception {
+        node.view(Answer.of(403, FakeNode.problem(403, "no right", null, null)));
+        Process agent = standby("--or-skip", "echo ran");
+        await().until(() -> !node.watchesSeen().isEmpty());
+        node.onWatch(Answer.of(200, "event: view\ndata: {\"view\":4,\"leader\":\"a\"}\n\n"));
+        view = 3;
+
+        lead();
+
+        awaitSaid("nor all views since the join");
+        signal(agent, "TERM");
+        assertThat(exitCode(agent)).isEqualTo(143);
+        assertThat(stdout().afterExit()).isEmpty();
+    }
+
     @Test
     void aJobDoesNotRunWhileTheRecordCannotBeRead() throws Exception {
         node.view(Answer.of(403, FakeNode.problem(403, "no right", null, null)));

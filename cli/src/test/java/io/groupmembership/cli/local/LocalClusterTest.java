@@ -65,8 +65,8 @@ final class LocalClusterTest {
         String text = Files.readString(file);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        assertThat(text).startsWith("# ").containsPattern("\n1 [A-Za-z0-9+/]{43}=\n$");
-        assertThat(ClusterSecrets.parse(text).inUse().keyId()).isEqualTo(1);
+        assertThat(text).startsWith("# ").containsPattern("\n2 [A-Za-z0-9+/]{43}=\n$");
+        assertThat(ClusterSecrets.parse(text).inUse().keyId()).isEqualTo(2);
         assertThat(directory.resolve("other/secrets")).content().isNotEqualTo(text);
     }
 
@@ -83,7 +83,7 @@ final class LocalClusterTest {
         LocalCluster.open(data(), launch());
 
         // Then
-        assertThat(ClusterSecrets.parse(given).inUse().keyId()).isEqualTo(1);
+        assertThat(ClusterSecrets.parse(given).inUse().keyId()).isEqualTo(2);
         assertThat(file).content().isEqualTo(given);
     }
 

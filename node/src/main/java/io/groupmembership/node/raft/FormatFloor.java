@@ -2,7 +2,6 @@ package io.groupmembership.node.raft;
 
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatLevel;
-import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.raft.progress.Subsystem;
@@ -10,14 +9,12 @@ import io.groupmembership.node.raft.replica.FormatGate;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.protocol.api.RaftState;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,15 +107,7 @@ final class FormatFloor {
         if (level.includes(FormatLevel.LEVEL_9)) {
             return CompletableFuture.completedFuture(new FloorDecision.Serve());
         }
-        Map<String, CompletableFuture<Optional<FormatSupport>>> answers =
-                replica.queryFormatSupport(FormatGate.QUERY_TIMEOUT);
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-                .thenApply(_ -> FloorDecision.of(
-                        level,
-                        answers.entrySet().stream()
-                                .collect(Collectors.toMap(
-                                        Map.Entry::getKey,
-                                        answer -> answer.getValue().join()))));
+        return replica.awaitFormatSupport(FormatGate.QUERY_TIMEOUT).thenApply(answers -> FloorDecision.of(level, answers));
     }
 
     /** Completes with whether the floor is open. */

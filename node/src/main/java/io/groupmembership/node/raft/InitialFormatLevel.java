@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -92,13 +91,11 @@ final class InitialFormatLevel {
      * Raises the level to the highest common one. Completes with false if a node has not reported yet what it allows.
      */
     private CompletableFuture<Boolean> raise(int maxLevel) {
-        Collection<CompletableFuture<Optional<FormatSupport>>> answers =
-                replica.queryFormatSupport(FormatGate.QUERY_TIMEOUT).values();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenCompose(_ -> {
+        return replica.awaitFormatSupport(FormatGate.QUERY_TIMEOUT)
+                .thenCompose(answers -> {
                     int common = maxLevel;
-                    for (CompletableFuture<Optional<FormatSupport>> answer : answers) {
-                        Optional<FormatSupport> support = answer.join().filter(one -> !one.addsPeer());
+                    for (Optional<FormatSupport> answer : answers.values()) {
+                        Optional<FormatSupport> support = answer.filter(one -> !one.addsPeer());
                         if (support.isEmpty()) {
                             return CompletableFuture.completedFuture(false);
                         }

@@ -59,11 +59,14 @@ public final class LeadershipTransfer {
 
     /** Begins a transfer to one of these nodes, if this node leads. The choice is random, because one may refuse. */
     static void transferToOneOf(List<String> nodeIds, RaftServer server, RaftServer.Division division) {
+        if (!division.getInfo().isLeader()) {
+            return;
+        }
         String nodeId = nodeIds.get(ThreadLocalRandom.current().nextInt(nodeIds.size()));
         Optional<RaftPeerId> target = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .filter(peer ->
-                        division.getInfo().isLeader() && RaftPeers.nodeId(peer).equals(nodeId))
+                        RaftPeers.nodeId(peer).equals(nodeId))
                 .findFirst();
         try {
             if (target.isPresent()) {

@@ -64,7 +64,7 @@ class FormatLevelApiTest {
     @Test
     void theLevelRisesOnlyWithARealChangeThatAllNodesAllow() {
         nodes().body("formatLevel", equalTo(8))
-                .body("nodes[0].knownFormatLevel", equalTo(9))
+                .body("nodes[0].knownFormatLevel", equalTo(FormatLevel.LATEST.number()))
                 .body("nodes[0].release", equalTo(Release.VERSION))
                 .body("nodes[0].maxFormatLevel", nullValue());
 

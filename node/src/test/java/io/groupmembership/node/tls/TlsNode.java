@@ -34,6 +34,7 @@ public final class TlsNode implements QuarkusTestProfile {
         }
         Map<String, String> settings = new HashMap<>(inMemory.getConfigOverrides());
         settings.put("gm.tls-dir", FILES.toString());
+        settings.computeIfPresent("quarkus.arc.exclude-types", (_, types) -> types.replace("CertificateReloader,", ""));
         return settings;
     }
 

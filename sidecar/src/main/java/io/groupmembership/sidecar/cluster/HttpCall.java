@@ -381,6 +381,14 @@ public final class HttpCall implements Closeable {
         return status;
     }
 
+    /** Returns this call if it has succeeded, and otherwise throws with the detail of the refusal. */
+    public HttpCall requireSuccess() throws IOException {
+        if (status / 100 != 2) {
+            throw new IOException(problem().detail());
+        }
+        return this;
+    }
+
     /** Reads the body of a refusal. */
     public Problem problem() {
         return ClusterJson.problem(status, body);

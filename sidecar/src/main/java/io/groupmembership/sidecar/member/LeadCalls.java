@@ -52,7 +52,7 @@ final class LeadCalls {
             call.send(NodeRequest.get(paths.leaders()), CONNECT_TIMEOUT, timeout);
             List<SkipCheck.Term> terms = call.status() == 403
                     ? List.of()
-                    : ClusterJson.terms(accepted(call).body());
+                    : ClusterJson.terms(call.requireSuccess().body());
             if (SkipCheck.areRecorded(terms)) {
                 state.update(agent -> agent.lifecycle().skipCheck().onTerms(token, terms));
             } else {
@@ -77,7 +77,7 @@ final class LeadCalls {
                 }
             };
             call.send(NodeRequest.watch(paths.watch(), Long.toString(span.first() - 1)), CONNECT_TIMEOUT, timeout);
-            accepted(call)
+            call.requireSuccess()
                     .readEvents(
                             timeout,
                             closeIfLate,
@@ -85,13 +85,6 @@ final class LeadCalls {
                             view -> views.add(view) && view.view() < span.last());
         }
         state.update(agent -> agent.lifecycle().skipCheck().onViews(token, span, views));
-    }
-
-    private static HttpCall accepted(HttpCall call) throws IOException {
-        if (call.status() != 200) {
-            throw new IOException(call.problem().detail());
-        }
-        return call;
     }
 
     private void releaseLease(LeaseRelease.PromiseRecord promise) {

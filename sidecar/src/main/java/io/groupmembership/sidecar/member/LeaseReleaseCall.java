@@ -63,9 +63,7 @@ public record LeaseReleaseCall(NodeList nodes, MemberPaths paths) {
                     new NodeRequest("DELETE", paths.leaseRelease(promise), List.of(), null),
                     CONNECT_TIMEOUT,
                     RESPONSE_TIMEOUT);
-            if (call.status() / 100 != 2) {
-                throw new IOException(call.problem().detail());
-            }
+            call.requireSuccess();
             return Optional.empty();
         } catch (IOException e) {
             nodes.onFailure(call.node());

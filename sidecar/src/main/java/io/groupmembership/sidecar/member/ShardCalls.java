@@ -46,9 +46,7 @@ final class ShardCalls implements AutoCloseable {
                     new NodeRequest("POST", paths.shards(report.incarnation()), List.of(), body),
                     CONNECT_TIMEOUT,
                     state.apply(agent -> agent.shards().reports().timeout()));
-            if (call.status() != 204) {
-                throw new IOException(call.problem().detail());
-            }
+            call.requireSuccess();
             return Optional.empty();
         } catch (IOException e) {
             nodes.onFailure(call.node());

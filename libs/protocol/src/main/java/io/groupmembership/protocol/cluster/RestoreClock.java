@@ -1,7 +1,5 @@
 package io.groupmembership.protocol.cluster;
 
-import java.time.Duration;
-import java.time.Instant;
 
 /**
  * Derives the numbers of a restored cluster from the time of its restore, so that a later restore has larger ones. Two
@@ -9,9 +7,10 @@ import java.time.Instant;
  */
 public final class RestoreClock {
 
-    private static final long START_MILLIS =
-            Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
-    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+    /** The start of 2026, in UTC. */
+    private static final long START_MILLIS = 1_767_225_600_000L;
+
+    private static final long DAY_MILLIS = 86_400_000;
 
     /** A day in 2047. The remaining epochs are left for forced recoveries, even if a clock is far ahead. */
     private static final long MAX_EPOCH = 8_000;

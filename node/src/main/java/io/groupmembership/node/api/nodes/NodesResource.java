@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
@@ -78,12 +77,8 @@ public class NodesResource {
             content = @Content(schema = @Schema(implementation = Nodes.class)))
     public CompletionStage<Nodes> nodes(@Context RoutingContext http) {
         return reads.read(http, state -> new Committed(state.nodes(), state.level()))
-                .thenCompose(committed -> {
-                    Map<String, CompletableFuture<Optional<FormatSupport>>> answers =
-                            replica.queryFormatSupport(PEER_TIMEOUT);
-                    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-                            .thenApply(_ -> nodes(committed, replica.status(), answers));
-                });
+                .thenCompose(committed -> replica.awaitFormatSupport(PEER_TIMEOUT)
+                        .thenApply(answers -> nodes(committed, replica.status(), answers)));
     }
 
     private record Committed(List<NodeRecord> nodes, FormatLevel level) {}
@@ -97,7 +92,7 @@ public class NodesResource {
     }
 
     private static Nodes nodes(
-            Committed committed, RaftStatus status, Map<String, CompletableFuture<Optional<FormatSupport>>> answers) {
+            Committed committed, RaftStatus status, Map<String, Optional<FormatSupport>> answers) {
         return new Nodes(
                 status.leaderNodeId().orElse(null),
                 status.state().term(),
@@ -107,7 +102,7 @@ public class NodesResource {
                         .map(node -> node(
                                 node,
                                 status,
-                                Optional.ofNullable(answers.get(node.nodeId())).flatMap(CompletableFuture::join)))
+                                answers.getOrDefault(node.nodeId(), Optional.empty())))
                         .toList(),
                 committed.level().number());
     }

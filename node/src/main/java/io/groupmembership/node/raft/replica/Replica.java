@@ -1,5 +1,6 @@
 package io.groupmembership.node.raft.replica;
 
+import java.util.stream.Collectors;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
@@ -45,6 +46,14 @@ public interface Replica {
      *     timeout
      */
     Map<String, CompletableFuture<Optional<FormatSupport>>> queryFormatSupport(Duration timeout);
+
+    /** Like {@link #queryFormatSupport}, but completes once all nodes have answered or timed out. */
+    default CompletableFuture<Map<String, Optional<FormatSupport>>> awaitFormatSupport(Duration timeout) {
+        Map<String, CompletableFuture<Optional<FormatSupport>>> answers = queryFormatSupport(timeout);
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenApply(_ -> answers.entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().join())));
+    }
 
     /** Registers a listener before the node starts. */
     void addListener(StateListener listener);
