@@ -16,10 +16,10 @@ var (
 	errImprecise = errors.New("a new request must measure the agent's clock")
 )
 
-// A Lease follows the lead. The zero value is ready for use, and safe for several goroutines.
+// A Lease follows the lead. It is safe for several goroutines.
 type Lease struct {
 	Agent string     // the agent's URL
-	Job   string     // of all processes of a member that name the same job, only one leads at a time
+	Job   string     // of all processes of a member that name the same job, only one leads at a time; work requires it
 	Fake  *FakeAgent // takes the place of the agent in a test
 
 	running atomic.Pointer[holder]
@@ -35,6 +35,9 @@ type Lease struct {
 func (l *Lease) Run(ctx context.Context, work Work) error {
 	if !jobName.MatchString(l.Job) {
 		return fmt.Errorf("job must be 1 to 64 letters, digits, dots, hyphens or underscores, not %q", l.Job)
+	}
+	if work != nil && l.Job == "" && l.Fake == nil {
+		return errors.New(`job is required, so that the work runs in only one process of the member: name it, as in Lease{Job: "reports"}`)
 	}
 	h, err := newHolder(l.Agent, "/v1/self", work, l.Fake != nil)
 	if err != nil {

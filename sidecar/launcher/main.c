@@ -82,7 +82,7 @@ int main(int count, char **arguments) {
         return probe_run(&probe);
     }
     if (count >= 5 && strcmp(arguments[1], "--for-agent") == 0 && strcmp(arguments[3], "--") == 0) {
-        run_for_agent(atoi(arguments[2]), arguments + 4);
+        run_for_agent(atoi(arguments[2]), take(arguments + 4, count - 4));
     }
     if (count >= 5 && strcmp(arguments[1], "--listen") == 0 && port_of(arguments[2]) != 0 && strcmp(arguments[3], "--") == 0) {
         return run_listening(port_of(arguments[2]), arguments + 4);

@@ -64,7 +64,15 @@ void say(const char *format, ...) {
     va_start(arguments, format);
     vsnprintf(line + length, sizeof line - length, format, arguments);
     va_end(arguments);
-    length = strlen(line);
+    for (length = 0; line[length] != '\0'; length++) {
+        // control characters, including U+0080 to U+009F in UTF-8, must not reach a terminal
+        unsigned char byte = (unsigned char)line[length];
+        if (byte == 0xc2 && ((unsigned char)line[length + 1] & 0xe0) == 0x80) {
+            line[length] = line[length + 1] = '?';
+        } else if (byte < ' ' || byte == 0x7f) {
+            line[length] = '?';
+        }
+    }
     line[length] = '\n';
     write_briefly(line, length + 1);
 }

@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log"
@@ -47,6 +48,8 @@ func main() {
 	case "shards":
 		run = shards.Run
 		give, take = func() int64 { return fake.GiveShard(0) }, func() { fake.TakeShard(0) }
+	case "lead":
+		lease.Job = "own-" + rand.Text()
 	case "job":
 		lease.Job = "report"
 	case "token":

@@ -2,6 +2,7 @@
 
 import sys
 import threading
+import uuid
 
 import groupmembership
 
@@ -34,9 +35,8 @@ holder: groupmembership.Lease | groupmembership.Shards
 if kind == "shards":
     holder = groupmembership.Shards(work, max_shards=int(max_shards), agent=agent)
 else:
-    holder = groupmembership.Lease(
-        None if kind == "token" else work, job="report" if kind == "job" else None, agent=agent
-    )
+    job = {"job": "report", "lead": f"own-{uuid.uuid4()}"}.get(kind)
+    holder = groupmembership.Lease(None if kind == "token" else work, job=job, agent=agent)
 
 
 def close() -> None:

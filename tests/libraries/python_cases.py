@@ -21,6 +21,11 @@ def hold(terms: queue.Queue[Term], job: str) -> Lease:
     return Lease(work, job=job)
 
 
+class Jobs(unittest.TestCase):
+    def test_a_function_needs_one(self) -> None:
+        self.assertRaisesRegex(ValueError, "job is required", Lease, lambda term: term.sleep())
+
+
 class Forks(unittest.TestCase):
     def test_a_child_has_no_token_and_leaves_that_of_its_parent_alone(self) -> None:
         terms: queue.Queue[Term] = queue.Queue()
@@ -62,9 +67,9 @@ class EventLoops(unittest.IsolatedAsyncioTestCase):
                 await asyncio.sleep(0.2)
                 events.put_nowait("stopped")
 
-        async with Lease(work) as lease:
+        async with Lease(work, job="plain") as lease:
             self.assertIs(await asyncio.wait_for(events.get(), TIMEOUT), asyncio.get_running_loop())
-            async with Lease(lambda term: work(term)) as wrapped:
+            async with Lease(lambda term: work(term), job="wrapped") as wrapped:
                 await asyncio.wait_for(events.get(), TIMEOUT)
                 self.assertRaisesRegex(TypeError, "would block the event loop", wrapped.close)
             self.assertEqual(events.get_nowait(), "stopped")

@@ -52,7 +52,7 @@ signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
 holders = [
     groupmembership.Shards(partial(run, name))
     if name == "shards"
-    else groupmembership.Lease(partial(run, name), job=None if name == "lead" else name)
+    else groupmembership.Lease(partial(run, name), job=f"lead-{os.getpid()}" if name == "lead" else name)
     for name in names
 ]
 record(now_millis(), "ready", "-", 0, 0)

@@ -25,7 +25,8 @@ class Lease(Holder):
     An async function runs on the event loop that has created this object, and is cancelled when the term ends. Use
     `async with` for it.
 
-    Of all processes of a member that name the same `job`, only one leads at a time. Without a job, all of them do.
+    Of all processes of a member that name the same `job`, only one leads at a time. `work` requires a job,
+    except with a FakeAgent.
 
     `agent` is the agent's URL. The default is GM_AGENT, or else http://127.0.0.1:7117.
     """
@@ -35,13 +36,18 @@ class Lease(Holder):
     ) -> None:
         if work is not None:
             check_work(work)
+            if job is None and not isinstance(agent, FakeAgent):
+                raise ValueError(
+                    "job is required, so that the work runs in only one process of the member: name it, as in"
+                    ' Lease(work, job="reports")'
+                )
         if job is not None and not (isinstance(job, str) and re.fullmatch(r"[A-Za-z0-9._-]{1,64}", job)):
             raise ValueError(f"job must be 1 to 64 letters, digits, dots, hyphens or underscores, not {job!r}")
         self._job = job
         # the count outlasts a term, so the lead moves less and less often if the work fails everywhere
         self._failures = Failures()
         super().__init__("/v1/self", work, agent)
-        if job and work and not self._fake:
+        if work and not self._fake:
             atexit.register(self.close)  # so that another worker of the server takes over at once
 
     def token(self) -> int | None:

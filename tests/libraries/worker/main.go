@@ -68,9 +68,9 @@ func hold(ctx context.Context, name string) error {
 			return run(fmt.Sprint("shard-", term.Shard), term)
 		})
 	}
-	lease := &groupmembership.Lease{}
-	if name != "lead" {
-		lease.Job = name
+	lease := &groupmembership.Lease{Job: name}
+	if name == "lead" {
+		lease.Job = fmt.Sprint("lead-", os.Getpid())
 	}
 	return lease.Run(ctx, func(_ context.Context, term *groupmembership.Term) error { return run(name, term) })
 }

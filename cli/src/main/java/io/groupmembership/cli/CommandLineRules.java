@@ -2,13 +2,16 @@ package io.groupmembership.cli;
 
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.NamespaceOption;
+import io.groupmembership.protocol.ControlCharacters;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
@@ -22,6 +25,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class CommandLineRules {
     private static final Pattern OPTION = Pattern.compile("--?\\p{Alpha}.*", Pattern.DOTALL);
 
+    /** The labels of the values that may have control characters: free text, and lists with a server on each line. */
+    private static final Set<String> TEXT_LABELS =
+            Set.of("VALUE", "KEY=VALUE", "COMMAND", "URL[,URL]", "HOST:PORT[,HOST:PORT]");
+
     private CommandLineRules() {}
 
     /** Call this after adding all subcommands: they get the same rules. */
@@ -33,7 +40,8 @@ final class CommandLineRules {
         commandLine.setExecutionStrategy(parsed -> {
             ParseResult last = parsed.asCommandLineList().getLast().getParseResult();
             refuseUnknownOptions(parsed.originalArgs(), last);
-            NamespaceOption.warning(last, invocation.variable("GM_NAMESPACE")).ifPresent(invocation::printErr);
+            refuseControlCharacters(last);
+            NamespaceOption.applyVariable(last, invocation.variable("GM_NAMESPACE"));
             return new RunLast().execute(parsed);
         });
     }
@@ -46,6 +54,22 @@ final class CommandLineRules {
                 if (OPTION.matcher(value).matches() && beforeEnd.contains(value)) {
                     throw new UnmatchedArgumentException(last.commandSpec().commandLine(), List.of(value));
                 }
+            }
+        }
+    }
+
+    /** A carriage return from a file with Windows line ends, for example, would silently name another file. */
+    private static void refuseControlCharacters(ParseResult command) {
+        for (ArgSpec argument : command.matchedArgs()) {
+            String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+            // the key of gm shards is the application's own
+            if (TEXT_LABELS.contains(argument.paramLabel()) || name.equals("--owner-of")) {
+                continue;
+            }
+            for (String value : argument.originalStringValues()) {
+                ControlCharacters.problem(value).ifPresent(problem -> {
+                    throw new ParameterException(command.commandSpec().commandLine(), name + ": " + problem);
+                });
             }
         }
     }

@@ -28,6 +28,7 @@ import io.groupmembership.cli.up.DownCommand;
 import io.groupmembership.cli.up.StatusCommand;
 import io.groupmembership.cli.up.UpCommand;
 import io.groupmembership.cli.upgrade.CompleteUpgradeCommand;
+import io.groupmembership.protocol.ControlCharacters;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -189,7 +190,7 @@ public final class GmCommand implements Callable<Integer> {
                     .filter(_ -> command.getCommandSpec().findOption("--idempotency-key") != null)
                     .map(key -> ": to repeat it safely, add --idempotency-key " + key)
                     .orElse("");
-            invocation.printErr("error: " + failure.line() + advice);
+            invocation.printErr("error: " + ControlCharacters.escapeAll(failure.line()) + advice);
             return failure.exitCode();
         }
         invocation.printErr("error: " + CliFailure.describe(e));

@@ -1,5 +1,7 @@
 package io.groupmembership.cli;
 
+import io.groupmembership.protocol.ControlCharacters;
+import io.groupmembership.protocol.files.InheritedConnection;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -37,6 +39,11 @@ public record Invocation(
         PrintStream err) {
     /** The description of {@code --data}, which names {@link #defaultDataDirectory}. */
     public static final String DATA_HELP = "The directory of the cluster (default ${sys:gm.data:-.gm/local}).";
+
+    public Invocation {
+        out = TextOutput.around(out);
+        err = TextOutput.around(err);
+    }
 
     /** Creates the environment of a gm that runs from a source checkout. */
     public Invocation(Path home, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
@@ -78,13 +85,39 @@ public record Invocation(
     }
 
     private static PrintStream errors() {
-        return new PrintStream(
-                new BufferedOutputStream(new FileOutputStream(FileDescriptor.err), 8192), true, StandardCharsets.UTF_8);
+        return new TextOutput(new BufferedOutputStream(new FileOutputStream(FileDescriptor.err), 8192));
     }
 
     /** The value of an environment variable; empty if it is unset or blank. */
     public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(text -> !text.isBlank());
+    }
+
+    /** Like {@link #variable}, for a name or a path. It fails if the value has a control character. */
+    public Optional<String> nameVariable(String name) {
+        variable(name).flatMap(ControlCharacters::problem).ifPresent(problem -> {
+            throw new CliFailure(ExitCode.USAGE, name + ": " + problem);
+        });
+        return variable(name);
+    }
+
+    /**
+     * Returns a copy whose variables lead to the cluster of the agent that runs this gm, unless they name a cluster
+     * themselves. Call this only if no option names one.
+     *
+     * @param hasCredentials whether an option names a certificate, a key or a token
+     */
+    public Invocation withAgentConnection(boolean hasCredentials) {
+        return variable("GM_KUBERNETES").isPresent()
+                ? this
+                : new Invocation(
+                        home,
+                        defaultDataDirectory,
+                        command,
+                        InheritedConnection.inherit(environment, hasCredentials),
+                        in,
+                        out,
+                        err);
     }
 
     /** Prints a line of the result to standard output. */

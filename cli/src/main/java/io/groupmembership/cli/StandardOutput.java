@@ -11,7 +11,6 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Standard output of this process. A {@link PrintStream} swallows failures; this one remembers the first. It also
  * notices when the reader of a pipe is gone, such as {@code head -1} after one line.
  */
-public final class StandardOutput extends PrintStream {
+public final class StandardOutput extends TextOutput {
     private static final int BUFFER_BYTES = 8192;
     private static final int DESCRIPTOR = 1;
 
@@ -29,7 +28,7 @@ public final class StandardOutput extends PrintStream {
     private final Target target;
 
     private StandardOutput(Target target) {
-        super(new BufferedOutputStream(target, BUFFER_BYTES), true, StandardCharsets.UTF_8);
+        super(new BufferedOutputStream(target, BUFFER_BYTES));
         this.target = target;
     }
 

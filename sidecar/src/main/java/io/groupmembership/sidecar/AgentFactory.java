@@ -6,6 +6,7 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.clock.BootClock;
+import io.groupmembership.protocol.files.InheritedConnection;
 import io.groupmembership.protocol.heartbeat.MemberHash;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -178,12 +179,7 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
     }
 
     CommandSpec commandSpec() {
-        CommandSpec spec = new CommandSpec(options.command(), environment(), options.stop());
-        if (options.hasDeadlines() && spec.leavesAContainer()) {
-            errors.warn("warning: a container runs on if its client is killed, so two copies can run. End it with"
-                    + " --stop-command, such as 'docker rm -f NAME'");
-        }
-        return spec;
+        return new CommandSpec(options.command(), environment(), options.stop());
     }
 
     Optional<WorkerThread> startHealthCheck() throws TlsException {
@@ -214,6 +210,14 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         String namespace = options.identity().namespace();
         Map<String, String> environment = new HashMap<>(
                 Map.of("GM_GROUP", options.group(), "GM_MEMBER_ID", options.memberId(), "GM_NAMESPACE", namespace));
+        AgentOptions.Nodes cluster = options.nodes();
+        environment.putAll(InheritedConnection.variables(
+                cluster.servers(),
+                cluster.serverName(),
+                cluster.tls().map(TlsFiles::ca),
+                cluster.tls().flatMap(TlsFiles::certificate),
+                cluster.tls().flatMap(TlsFiles::key),
+                cluster.tokenFile()));
         options.api()
                 .listen()
                 .ifPresentOrElse(

@@ -18,13 +18,14 @@ final class Flags {
           gm join payments --id worker-1 -- ./worker
           gm join jobs --while-leader --check http://127.0.0.1:8080/health -- ./scheduler
           gm join crawlers --per-shard -- ./crawl
-          gm join backup --while-leader --or-skip --hold 1m -- ./backup
-          gm join web --id server-1 --heartbeat tcp --address 10.0.0.7:80
+          gm join backup --while-leader --or-skip -- ./backup
+          gm join web --heartbeat tcp --address 10.0.0.7:80
 
         Options:
           --group GROUP                 the same as the argument GROUP                 GM_GROUP
           --id ID                       the member's name (default: the host name,     GM_MEMBER_ID
-                                        which only one process per host can use)
+                                        which only one process per host can use; with
+                                        tcp or http, the address, as HOST-PORT)
           --address HOST:PORT           the application's address                      GM_ADDRESS
                                         (default: the heartbeat address)
           --heartbeat udp|tcp|http      who answers heartbeats. udp: this agent. tcp,  GM_HEARTBEAT
@@ -78,6 +79,7 @@ final class Flags {
                                         leads at once, otherwise exit with 75
           --hold DURATION               with --or-skip: keep the lead at least this
                                         long, so that late machines skip the job too
+                                        (default: 30s; 0s for none)
 
         Once for each shard (see gm shards):
           --per-shard                   start the COMMAND for each shard of the member,
@@ -94,9 +96,11 @@ final class Flags {
           --stop-time DURATION          between the signal and SIGKILL (default: 2s)   GM_STOP_TIME
           --stop-grace DURATION         a longer time for planned stops, such as a     GM_STOP_GRACE
                                         drain, while the lease is renewed. With --listen,
-                                        the work of the libraries gets it too
+                                        the work of the libraries gets it too (default:
+                                        30s, only for the COMMAND in a drain or a move)
           --stop-command COMMAND        a shell command that runs after each stop, to
-                                        end work elsewhere, such as a container
+                                        end work elsewhere. Required if the COMMAND
+                                        starts a container
 
         Only while the application works:
           --check URL|COMMAND           the member is ready, and can lead, only while  GM_CHECK
@@ -113,7 +117,8 @@ final class Flags {
 
         Common options:
           --namespace NAMESPACE         (default: default)                             GM_NAMESPACE
-          --server URL[,URL...]         the nodes: http://host:port, or host:port.     GM_SERVER
+          --server URL[,URL...]         the nodes: http://host:port, https://host:port GM_SERVER
+                                        or host:port, which is TLS with a CA or a token.
                                         Behind a proxy, a path may follow the port
                                         (default: http://127.0.0.1:7701, 7702 and 7703)
           --ca FILE                     the CAs to trust for https:// nodes (PEM)      GM_CA

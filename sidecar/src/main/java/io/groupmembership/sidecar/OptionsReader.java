@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar;
 
+import io.groupmembership.protocol.ControlCharacters;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.LeadPriority;
@@ -7,6 +8,7 @@ import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.Names;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.ServerUrls;
+import io.groupmembership.protocol.files.InheritedConnection;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.AgentOptions.Addresses;
 import io.groupmembership.sidecar.AgentOptions.Api;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +38,14 @@ final class OptionsReader {
     /** The webhook sets it. It lacks the prefix GM_, because older agents would warn about an unknown variable. */
     private static final String INJECTED_VARIABLE = "GROUPMEMBERSHIP_INJECTED";
 
-    private static final String DEFAULT_SERVERS = "http://127.0.0.1:7701,http://127.0.0.1:7702,http://127.0.0.1:7703";
+    private static final String DEFAULT_SERVERS = "127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703";
     private static final int MAX_SERVERS = 32;
 
     /** Environment variables that Kubernetes sets for a sidecar, and the metadata keys for them. */
     private static final Map<String, String> POD_METADATA =
             Map.of("GM_POD_UID", "kubernetes.io/pod-uid", "GM_K8S_NODE", "kubernetes.io/node");
 
-    private final Map<String, String> environment;
+    private Map<String, String> environment;
     private final Map<String, String> given = new LinkedHashMap<>();
     private final Map<String, String> metadata = new LinkedHashMap<>();
     private List<String> command = List.of();
@@ -53,7 +56,7 @@ final class OptionsReader {
 
     /**
      * @param arguments the arguments after {@code gm join}
-     * @param hostName the default memberId
+     * @param hostName the default memberId of a member with a lease
      * @throws UsageException if an argument is unknown, incomplete or invalid
      */
     static AgentOptions read(List<String> arguments, Map<String, String> environment, String hostName)
@@ -61,6 +64,7 @@ final class OptionsReader {
         OptionsReader reader = new OptionsReader(environment);
         try {
             reader.scan(arguments);
+            reader.inheritConnection();
             reader.scanEnvironment();
             return reader.options(hostName);
         } catch (UsageException e) {
@@ -122,6 +126,17 @@ final class OptionsReader {
         }
     }
 
+    /** Inside the command of another agent, this one joins that agent's cluster, unless a server is given. */
+    private void inheritConnection() {
+        if (!given.containsKey("--server")) {
+            environment = InheritedConnection.inherit(
+                    environment,
+                    given.containsKey("--certificate")
+                            || given.containsKey("--key")
+                            || given.containsKey("--token-file"));
+        }
+    }
+
     /** Reads the metadata: the user's, and that of the pod. */
     private void scanEnvironment() throws UsageException {
         String entries = environment.getOrDefault("GM_METADATA", "");
@@ -146,6 +161,7 @@ final class OptionsReader {
         if (equals <= 0) {
             throw new UsageException(source + ": must be key=value, not '" + printable(entry) + "'");
         }
+        check(source, ControlCharacters.problem(entry.substring(0, equals)));
         if (metadata.put(entry.substring(0, equals), entry.substring(equals + 1)) != null) {
             throw new UsageException(source + ": has '" + printable(entry.substring(0, equals)) + "' twice");
         }
@@ -170,8 +186,7 @@ final class OptionsReader {
         check("--group", Names.groupProblem(group));
         String namespace = valueOr("--namespace", "default");
         check("--namespace", Names.namespaceProblem(namespace));
-        String memberId = valueOr("--id", hostName);
-        check("--id", Names.memberIdProblem(memberId));
+        check("GM_MACHINE", ControlCharacters.problem(environment.getOrDefault("GM_MACHINE", "")));
         String word = valueOr("--heartbeat", "udp");
         Optional<HeartbeatMode> mode = HeartbeatMode.ofWord(word);
         if (mode.isEmpty()) {
@@ -184,6 +199,9 @@ final class OptionsReader {
         if (mode.get() != HeartbeatMode.UDP && address.isEmpty() && heartbeatAddress.isEmpty()) {
             throw new UsageException("--address: is required with --heartbeat " + word);
         }
+        boolean isNamedAfterHost = mode.get() == HeartbeatMode.UDP || metadata.containsKey(PodRun.POD_UID);
+        String memberId = valueOr("--id", isNamedAfterHost ? hostName : idOf(address, heartbeatAddress));
+        check("--id", Names.memberIdProblem(memberId));
         return new AgentOptions(
                 new Identity(namespace, group, memberId, value("--id") != null, Collections.unmodifiableMap(metadata)),
                 new Nodes(servers.urls(), tls(servers.tls()), serverName(servers.tls()), file("--token-file")),
@@ -201,9 +219,23 @@ final class OptionsReader {
                 applicationCheck(mode.get()),
                 new SupervisionOptionsReader(this).standbyCheck(),
                 new SupervisionOptionsReader(this)
-                        .stopMethod(!command.isEmpty(), "true".equals(environment.get("GM_CPU_LIMITED"))),
+                        .stopMethod(command, "true".equals(environment.get("GM_CPU_LIMITED"))),
                 command.isEmpty() && isSet("--while-leader") ? PodOptions.read(environment) : PodOptions.NONE,
                 command);
+    }
+
+    /**
+     * The default id of a member without a lease. One machine may register many of them, and each would replace the last
+     * if they were named after that machine.
+     */
+    private static String idOf(Optional<HostPort> address, Optional<String> heartbeatAddress) {
+        HostPort place = address.orElseGet(
+                () -> HostPort.parse(heartbeatAddress.orElseThrow().split("/", 2)[0]));
+        String id = place.host() + "-" + place.port();
+        // an IPv6 address has colons, and a host name may be too long
+        return Names.memberIdProblem(id).isEmpty()
+                ? id
+                : "address-" + UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8));
     }
 
     private Optional<WhileLeaderOptions> whileLeader(HeartbeatMode mode) throws UsageException {
@@ -309,7 +341,12 @@ final class OptionsReader {
 
     private ServerUrls servers() throws UsageException {
         try {
-            ServerUrls servers = ServerUrls.parse(valueOr("--server", DEFAULT_SERVERS), value("--ca") != null);
+            String text = value("--server");
+            boolean hasCa = value("--ca") != null;
+            // the default nodes are those of gm up, which accept a token without TLS
+            ServerUrls servers = text == null
+                    ? ServerUrls.parse(DEFAULT_SERVERS, hasCa)
+                    : ServerUrls.uniform(ServerUrls.parseEach(text, hasCa, value("--token-file") != null));
             if (servers.urls().size() <= MAX_SERVERS) {
                 return servers;
             }
@@ -345,12 +382,16 @@ final class OptionsReader {
         if (!wanted) {
             return Optional.empty();
         }
-        Path ca = file("--ca").orElseThrow(() -> new UsageException("--ca: is required if --server has https://"));
+        String noCa = value("--token-file") == null
+                ? "--ca: is required if --server has https://"
+                : ServerUrls.TOKEN_NEEDS_CA;
+        Path ca = file("--ca").orElseThrow(() -> new UsageException(noCa));
         return Optional.of(new TlsFiles(ca, certificate, key));
     }
 
     Optional<Path> file(String flag) throws UsageException {
         String text = value(flag);
+        check(flag, ControlCharacters.problem(valueOr(flag, "")));
         try {
             return Optional.ofNullable(text).map(Path::of);
         } catch (InvalidPathException e) {
@@ -363,6 +404,7 @@ final class OptionsReader {
         if (text == null) {
             return Optional.empty();
         }
+        check("--heartbeat-address", ControlCharacters.problem(text));
         if (text.matches("\\w+://.*")) {
             throw new UsageException("--heartbeat-address: must be HOST:PORT[/PATH], without a scheme."
                     + " For HTTPS or a host name, use --check");

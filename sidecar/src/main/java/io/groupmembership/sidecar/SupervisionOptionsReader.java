@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.StringTokenizer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,12 +21,20 @@ import java.util.stream.Stream;
 /** Reads the options that belong to {@code --while-leader}, {@code --per-shard} and {@code --check}. */
 record SupervisionOptionsReader(OptionsReader given) {
     private static final Duration DEFAULT_STOP_TIME = Duration.ofSeconds(2);
+
+    /** Longer than the clocks of most machines differ, and shorter than the shortest period of cron. */
+    private static final Duration DEFAULT_HOLD = Duration.ofSeconds(30);
+
     private static final Duration MAX_DURATION = Duration.ofDays(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
     private static final int MAX_FAILURES = 100;
 
     /** The maximum length of the stop command, which must fit into the first message to the launcher. */
     private static final int STOP_COMMAND_CHARACTERS = 2_000;
+
+    private static final Set<String> CONTAINER_CLIENTS =
+            Set.of("docker", "docker-compose", "podman", "podman-compose", "nerdctl");
+    private static final Set<String> CONTAINER_STARTS = Set.of("run", "start", "exec", "up");
 
     /** The scheme, the host with its port, and the rest. */
     private static final Pattern URL = Pattern.compile("(\\w+)://([^/?#]*)(.*)", Pattern.DOTALL);
@@ -53,7 +63,11 @@ record SupervisionOptionsReader(OptionsReader given) {
                 duration("--stop-time", DEFAULT_STOP_TIME),
                 given.value("--stop-time") != null,
                 orSkip,
-                duration("--hold", Duration.ZERO)));
+                orSkip ? hold() : Duration.ZERO));
+    }
+
+    private Duration hold() throws UsageException {
+        return given.valueOr("--hold", "").matches("0(ms|s|m|h)") ? Duration.ZERO : duration("--hold", DEFAULT_HOLD);
     }
 
     /** Returns the stop time if {@code --per-shard} is set. */
@@ -68,8 +82,11 @@ record SupervisionOptionsReader(OptionsReader given) {
         return Optional.of(duration("--stop-time", DEFAULT_STOP_TIME));
     }
 
-    /** @param sharesCpuLimit as the webhook says of a pod */
-    StopMethod stopMethod(boolean hasCommand, boolean sharesCpuLimit) throws UsageException {
+    /**
+     * @param words the agent's command; empty if it has none
+     * @param sharesCpuLimit as the webhook says of a pod
+     */
+    StopMethod stopMethod(List<String> words, boolean sharesCpuLimit) throws UsageException {
         String name = given.valueOr("--stop-signal", "TERM");
         StopSignal signal = StopSignal.named(name)
                 .orElseThrow(() -> new UsageException("--stop-signal: must be " + StopSignal.NAMES + ", not '"
@@ -79,7 +96,7 @@ record SupervisionOptionsReader(OptionsReader given) {
             throw new UsageException(
                     "--stop-target: must be all or first, not '" + OptionsReader.printable(target) + "'");
         }
-        if (!hasCommand) {
+        if (words.isEmpty()) {
             refuseWithout("a command after --", "--stop-command");
         }
         Optional<String> command = Optional.ofNullable(given.value("--stop-command"));
@@ -87,8 +104,29 @@ record SupervisionOptionsReader(OptionsReader given) {
                 .isPresent()) {
             throw new UsageException("--stop-command: must have 1 to " + STOP_COMMAND_CHARACTERS + " characters");
         }
-        return new StopMethod(
+        StopMethod method = new StopMethod(
                 signal, target.equals("first"), duration("--stop-grace", Duration.ZERO), command, sharesCpuLimit);
+        if (words.isEmpty() || !(given.isSet("--while-leader") || given.isSet("--per-shard"))) {
+            return method;
+        }
+        if (command.isEmpty() && startsAContainer(words)) {
+            throw new UsageException("--stop-command: is required, because a container runs on if its client is"
+                    + " killed. Use one such as 'docker rm -f NAME', or 'true' if the command leaves nothing running");
+        }
+        return method.withDefaultMoveGrace();
+    }
+
+    /** Whether the command asks an engine to run something in a container. An argument may be a shell's script. */
+    private static boolean startsAContainer(List<String> command) {
+        boolean followsClient = false;
+        for (var words = new StringTokenizer(String.join(" ", command), " \t\n;&|()`'\""); words.hasMoreTokens(); ) {
+            String word = words.nextToken();
+            if (followsClient && CONTAINER_STARTS.contains(word)) {
+                return true;
+            }
+            followsClient |= CONTAINER_CLIENTS.contains(word.substring(word.lastIndexOf('/') + 1));
+        }
+        return false;
     }
 
     Optional<CheckOptions> check() throws UsageException {

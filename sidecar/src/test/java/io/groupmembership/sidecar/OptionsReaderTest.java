@@ -11,6 +11,7 @@ import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.rules.settings.FenceAction;
 import io.groupmembership.sidecar.rules.settings.StopMethod;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -199,8 +200,95 @@ class OptionsReaderTest {
                         .orElseThrow()
                         .ca())
                 .isEqualTo(Path.of("other.crt"));
-        assertThat(read(environment, "--server", "http://n1:7701").nodes().tls())
-                .isEmpty();
+        assertThatThrownBy(() -> read(environment, "--server", "http://n1:7701"))
+                .hasMessage("--server: must not be http://n1:7701 if a CA is set: write https://, or remove the CA");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--token-file t --server http://n:1, http://n:1",
+        "--token-file t --server n:1 --ca c, https://n:1",
+        "--server n:1, http://n:1",
+        "--token-file t, http://127.0.0.1:7701",
+        "--ca c, https://127.0.0.1:7701"
+    })
+    void aTokenIsSentUnencryptedOnlyToAnHttpUrlOrToTheDefaultNodes(String arguments, String url) throws UsageException {
+        assertThat(read(Map.of(), ("g " + arguments).split(" "))
+                        .nodes()
+                        .servers()
+                        .getFirst())
+                .hasToString(url);
+    }
+
+    @Test
+    void insideACommandAnAgentJoinsTheSameClusterUnlessAServerIsGiven() throws UsageException {
+        Map<String, String> outer =
+                Map.of("GM_AGENT_SERVER", "https://n:1", "GM_AGENT_CA", "/ca", "GM_AGENT_TOKEN_FILE", "/token");
+
+        assertThat(read(outer, "g").nodes())
+                .isEqualTo(read(Map.of(), "g", "--server=n:1", "--ca=/ca", "--token-file=/token")
+                        .nodes());
+        assertThat(read(outer, "g", "--server=n:2").nodes())
+                .isEqualTo(read(Map.of(), "g", "--server=n:2").nodes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--while-leader -- x, 0, 30",
+        "--per-shard -- x, 0, 30",
+        "--while-leader --stop-grace 2s -- x, 2, 2",
+        "--listen n:1 -- x, 0, 0"
+    })
+    void onlyTheMoveOfACommandHasAGraceTimeByDefault(String arguments, int grace, int moveGrace) throws UsageException {
+        StopMethod stop = read(Map.of(), ("g " + arguments).split(" ")).stop();
+
+        assertThat(stop.grace()).hasSeconds(grace);
+        assertThat(stop.moveGrace()).hasSeconds(moveGrace);
+        assertThat(read(Map.of("GM_POD_UID", "uid"), "g", "--while-leader")
+                        .stop()
+                        .moveGrace())
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--or-skip, 30", "--or-skip --hold 0s, 0", "--or-skip --hold 5s, 5", "--stop-time 1s, 0"})
+    void aJobHoldsTheLeadByDefault(String arguments, int seconds) throws UsageException {
+        AgentOptions options = read(Map.of(), ("g --while-leader " + arguments + " -- x").split(" "));
+
+        assertThat(options.whileLeader().orElseThrow().hold()).hasSeconds(seconds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--while-leader --stop-command true -- docker run x",
+        "-- docker run x",
+        "--while-leader -- docker ps",
+        "--while-leader -- /opt/docker/run",
+        "--while-leader -- /opt/docker/bin/worker start"
+    })
+    void theseCommandsAreNotRefusedForAContainer(String arguments) throws UsageException {
+        assertThat(read(Map.of(), ("g " + arguments).split(" ")).hasCommand()).isTrue();
+    }
+
+    @Test
+    void membersWithoutALeaseAreNamedAfterTheirAddresses() throws UsageException {
+        List<String> ids = new ArrayList<>();
+        for (String address : List.of("10.0.0.7:80", "10.0.0.7:81", "web:80", "[fd00::1]:80", "[fd00::2]:80")) {
+            ids.add(read(Map.of(), "g", "--heartbeat=tcp", "--address", address).memberId());
+        }
+
+        assertThat(ids).startsWith("10.0.0.7-80", "10.0.0.7-81", "web-80").doesNotHaveDuplicates();
+        assertThat(read(Map.of(), "g", "--heartbeat=http", "--heartbeat-address=web:80/live")
+                        .memberId())
+                .isEqualTo("web-80");
+        assertThat(read(Map.of(), "g", "--address=web:80").memberId()).isEqualTo("host-1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GM_TOKEN_FILE, t", "GM_CA, c", "GM_MACHINE, m", "GM_HEARTBEAT_ADDRESS, n:1/live"})
+    void aCarriageReturnInANameOrAPathIsRefused(String variable, String value) {
+        assertThatThrownBy(() -> read(Map.of(variable, value + "\r"), "g", "--heartbeat=http", "--address=n:1"))
+                .hasMessageStartingWith(variable + ": must not have a control character");
     }
 
     @Test
@@ -311,6 +399,10 @@ class OptionsReaderTest {
                 "g --per-shard                              | --per-shard: requires a command",
                 "g --per-shard --while-leader -- x          | --per-shard: can't be combined",
                 "g --per-shard --on-fence stop -- x         | --on-fence: has no effect with --per-shard",
+                "g --server n:1 --token-file t              | --ca: is required to send a token over TLS",
+                "g --while-leader --or-skip --hold 0 -- x   | --hold: '0' is not a duration",
+                "g --while-leader -- sudo /bin/docker run x | --stop-command: is required",
+                "g --per-shard -- sh -c cd;podman start x   | --stop-command: is required",
                 "g --or-skip -- x                           | --or-skip: requires --while-leader",
                 "g --while-leader --hold 1m -- x            | --hold: requires --or-skip",
                 "g --check localhost:80/health              | --check: must be a command, or begin with http://",

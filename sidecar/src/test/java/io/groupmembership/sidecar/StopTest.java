@@ -306,10 +306,41 @@ class StopTest extends AgentProcesses {
     }
 
     @Test
-    void aContainersClientWithoutAStopCommandGetsAWarning() throws Exception {
-        member("--while-leader", "--", "sudo", "/usr/bin/docker", "run", "image");
+    void aDrainGivesTheCommandMoreThanTheStopTime() throws Exception {
+        leader("trap 'sleep 1; echo saved; exit' TERM; " + IDLE, "--stop-time=200ms");
 
-        awaitError("warning: a container runs on if its client is killed");
+        view(10, true);
+
+        awaitGivenUp();
+        assertThat(stdout().linesWith("saved")).hasSize(1);
+    }
+
+    @Test
+    void killingTheCommandByItsNameWouldSpareTheLauncher() throws Exception {
+        Process agent = leader(IDLE);
+
+        assertThat(Files.readString(Path.of("/proc/" + launcherOf(agent).pid() + "/cmdline")))
+                .startsWith("gm-launcher")
+                .doesNotContain("echo up");
+    }
+
+    @Test
+    void theCommandLearnsTheAgentsConnectionInVariablesThatNoLibraryReads() throws Exception {
+        Path token = Files.writeString(directory.resolve("token"), "top-secret");
+        prefix = List.of("env", "-C", directory.toString(), "GM_AGENT_CA=/of/an/outer/agent");
+
+        assertThat(exitCode(member("--token-file", "token", "--", "env"))).isZero();
+
+        assertThat(stdout().afterExit().lines())
+                .contains("GM_AGENT_SERVER=" + node.url(), "GM_AGENT_TOKEN_FILE=" + token.toRealPath(), "GM_AGENT_CA=")
+                .noneMatch(line -> line.contains("top-secret") || line.startsWith("GM_SERVER="));
+    }
+
+    @Test
+    void noMessagePassesAControlCharacterOn() throws Exception {
+        assertThat(exitCode(member("--", "no\u001b[2Jprogram"))).isEqualTo(127);
+
+        assertThat(errors()).contains("no\\u001b[2Jprogram");
     }
 
     @Test

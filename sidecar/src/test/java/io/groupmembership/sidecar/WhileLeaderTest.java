@@ -88,7 +88,7 @@ class WhileLeaderTest extends AgentProcesses {
 
     @Test
     void aDrainedLeaderGivesUpOnceItsLastProcessHasEndedAndRunsAgainWithANewToken() throws Exception {
-        standby("--stop-time 500ms", STUBBORN);
+        standby("--stop-time 500ms --stop-grace 500ms", STUBBORN);
         view("b", false, true, 17);
         awaitSaid("member payments/a");
         assertThat(stdout().file()).isEmptyFile();
@@ -249,7 +249,7 @@ class WhileLeaderTest extends AgentProcesses {
 
     @Test
     void aJobIsSkippedIfAnotherMemberLeads() throws Exception {
-        Process agent = standby("--or-skip", "echo ran");
+        Process agent = standby("--or-skip --hold 0s", "echo ran");
         view("b", false, true, 17);
         lead();
 
@@ -265,7 +265,7 @@ class WhileLeaderTest extends AgentProcesses {
         node.view("""
                 {"recorded":true,"terms":[{"memberId":"a","token":17,"view":%d,"end":null},\
                 {"memberId":"b","token":16,"view":null,"end":{"view":%1$d,"reason":"left"}}]}""".formatted(handoverView));
-        Process agent = standby("--or-skip", "echo ran");
+        Process agent = standby("--or-skip --hold 0s", "echo ran");
         view = 8;
 
         lead();
@@ -279,7 +279,7 @@ class WhileLeaderTest extends AgentProcesses {
     @CsvSource({"b, 75, ''", "a, 0, ran"})
     void theReplayedViewsDecideIfTheRecordIsForbidden(String firstLeader, int code, String output) throws Exception {
         node.view(Answer.of(403, FakeNode.problem(403, "no right", null, null)));
-        Process agent = standby("--or-skip", "echo ran");
+        Process agent = standby("--or-skip --hold 0s", "echo ran");
         await().until(() -> !node.watchesSeen().isEmpty());
         String event = "event: view\ndata: {\"view\":%d,\"leader\":\"%s\"}\n\n";
         node.onWatch(Answer.of(200, event.formatted(3, firstLeader) + event.formatted(4, "a")));
@@ -295,7 +295,7 @@ class WhileLeaderTest extends AgentProcesses {
     @Test
     void aJobDoesNotRunWhileTheRecordCannotBeRead() throws Exception {
         node.view(Answer.of(403, FakeNode.problem(403, "no right", null, null)));
-        Process agent = standby("--or-skip", "echo ran");
+        Process agent = standby("--or-skip --hold 0s", "echo ran");
         view = 8;
 
         lead();

@@ -58,8 +58,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "FILE is a directory: add a file that is named after the time, then delete all such files but"
-                    + " the newest N.")
+            description =
+                    "FILE is a directory: add a file that is named after the time, then delete all such backups of"
+                            + " this cluster but the newest N.")
     private Optional<Integer> keep = Optional.empty();
 
     @Option(names = "--verify", description = "Only check the file and describe it; write nothing.")
@@ -133,7 +134,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
         if (series.isPresent()) {
             try {
-                series.get().prune(file);
+                series.get().prune(file, header.clusterId());
             } catch (IOException e) {
                 throw new IOException(
                         "wrote " + file + ", but can't delete older backups: " + CliFailure.describe(e), e);
@@ -215,11 +216,11 @@ public final class BackupCommand implements Callable<Integer> {
             }
             return new VolumeBackup(NodeLaunch.ofHome(invocation.home()), volume.get(), timeout);
         }
-        Optional<String> given = admin.or(() -> server)
-                .or(() ->
-                        data.isPresent() || kubernetes.isGiven() ? Optional.empty() : invocation.variable("GM_SERVER"));
+        boolean namesCluster = admin.isPresent() || server.isPresent() || data.isPresent() || kubernetes.isGiven();
+        Invocation caller = namesCluster ? invocation : invocation.withAgentConnection(tls.hasCredentials());
+        Optional<String> given = namesCluster ? admin.or(() -> server) : caller.variable("GM_SERVER");
         if (given.isPresent()) {
-            Connector connector = tls.connector(invocation, Optional.empty());
+            Connector connector = tls.connector(caller, Optional.empty());
             String option = admin.isPresent() ? "--admin" : server.isPresent() ? "--server" : "GM_SERVER";
             return new BackupDownload(connector, ServerList.parse(option, given.get(), connector), timeout);
         }

@@ -110,6 +110,13 @@ final class BackupFile {
         }
     }
 
+    /** Reads and checks only the header. */
+    static BackupHeader readHeader(Path file) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            return header(BackupFrame.readHead(in));
+        }
+    }
+
     private static BackupHeader header(String json) throws BackupException {
         try {
             return Json.readFile(json.getBytes(StandardCharsets.UTF_8), BackupHeader.class);

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The backups of {@code gm backup --keep}: files that are named after their time. Other files in the directory stay.
+ * The backups of {@code gm backup --keep}: files that are named after their time. Other files in the directory stay,
+ * and so do the backups of other clusters.
  *
  * @param keep how many backups stay
  */
@@ -37,18 +38,29 @@ record BackupSeries(Path directory, int keep) {
         return directory.resolve(TIME.format(now) + ".gmbackup");
     }
 
-    /** Deletes the oldest backups, but never the one that was just written: a clock may have been wrong. */
-    void prune(Path written) throws IOException {
+    /** Deletes the cluster's oldest backups, but never the one that was just written: a clock may have been wrong. */
+    void prune(Path written, String clusterId) throws IOException {
         List<Path> surplus;
         try (Stream<Path> files = Files.list(directory)) {
             surplus = files.filter(file ->
                             NAME.matcher(String.valueOf(file.getFileName())).matches() && !file.equals(written))
+                    .filter(file -> isOf(clusterId, file))
                     .sorted(Comparator.reverseOrder())
                     .skip(keep - 1L)
                     .toList();
         }
         for (Path file : surplus) {
             Files.deleteIfExists(file);
+        }
+    }
+
+    /** A file whose header can't be read may belong to anybody. */
+    private static boolean isOf(String clusterId, Path file) {
+        try {
+            return Files.isRegularFile(file)
+                    && BackupFile.readHeader(file).clusterId().equals(clusterId);
+        } catch (IOException e) {
+            return false;
         }
     }
 }

@@ -63,7 +63,7 @@ public final class DnsCommand implements Callable<Integer> {
             names = {"-n", "--namespace"},
             paramLabel = "NAMESPACE",
             split = ",",
-            description = "The namespaces to serve (default: default).")
+            description = "The namespaces to serve. Default: $GM_NAMESPACE, else default.")
     private List<String> namespaces = List.of("default");
 
     @Option(names = "--domain", paramLabel = "DOMAIN", description = "The end of all names (default: gm.internal).")
@@ -149,8 +149,7 @@ public final class DnsCommand implements Callable<Integer> {
         } catch (IOException | IllegalArgumentException e) {
             throw usage(
                     "--allow",
-                    "must list networks such as 10.0.0.0/8 or fd00::/8, not '" + text.replaceAll("\\p{Cntrl}", "?")
-                            + "'");
+                    "must list networks such as 10.0.0.0/8 or fd00::/8, not '" + text.replaceAll("\\p{Cc}", "?") + "'");
         }
     }
 

@@ -40,7 +40,7 @@ public final class SelectorOption {
         boolean negated = key.startsWith("!") || (equals > 0 && key.endsWith("!"));
         if (negated || key.isEmpty() || !key.chars().allMatch(c -> c > ' ' && c <= '~')) {
             throw new CliFailure(
-                    ExitCode.USAGE, "-l requires KEY=VALUE or KEY, not '" + term.replaceAll("\\p{Cntrl}", "?") + "'");
+                    ExitCode.USAGE, "-l requires KEY=VALUE or KEY, not '" + term.replaceAll("\\p{Cc}", "?") + "'");
         }
         if (equals < 0) {
             return key;

@@ -3,8 +3,10 @@ package io.groupmembership.cli.groups;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.show.DurationText;
+import io.groupmembership.protocol.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -115,7 +117,8 @@ final class ViewHook {
 
     private static void write(byte[] view, Process shell) {
         try (OutputStream input = shell.getOutputStream()) {
-            input.write(view);
+            input.write(ControlCharacters.escapeInLines(new String(view, StandardCharsets.UTF_8))
+                    .getBytes(StandardCharsets.UTF_8));
             input.write('\n');
         } catch (IOException e) {
             // the command does not need it

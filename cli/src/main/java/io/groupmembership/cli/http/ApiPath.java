@@ -103,6 +103,6 @@ public final class ApiPath {
     /** Shortens what the user has typed and replaces its control characters, so that a message can quote it. */
     public static String printable(String name) {
         String shown = name.length() > 80 ? name.substring(0, 80) + "…" : name;
-        return shown.replaceAll("\\p{Cntrl}", "?");
+        return shown.replaceAll("\\p{Cc}", "?");
     }
 }

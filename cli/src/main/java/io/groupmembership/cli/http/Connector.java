@@ -7,6 +7,7 @@ import io.groupmembership.client.http.NodeAddresses;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.client.http.Transport;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.tls.ReloadingTls;
 import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
@@ -53,6 +54,7 @@ public final class Connector implements Transport {
     private final Optional<TlsFiles> files;
     private final Optional<String> serverName;
     private final Optional<Supplier<String>> token;
+    private final boolean allowsPlainToken;
     private final HostResolver lookup;
     private @Nullable SSLContext context;
 
@@ -76,15 +78,41 @@ public final class Connector implements Transport {
             Optional<String> serverName,
             Optional<Supplier<String>> token,
             HostResolver lookup) {
+        this(files, serverName, token, false, lookup);
+    }
+
+    private Connector(
+            Optional<TlsFiles> files,
+            Optional<String> serverName,
+            Optional<Supplier<String>> token,
+            boolean allowsPlainToken,
+            HostResolver lookup) {
+        this.allowsPlainToken = allowsPlainToken;
         this.files = files;
         this.serverName = serverName;
         this.token = token;
         this.lookup = lookup;
     }
 
-    /** The base URL of a server given as host and port only: https if there is a CA to trust. */
+    /** Returns a copy for a cluster whose address the user has written with {@code http://}. */
+    Connector allowingPlainToken() {
+        return new Connector(files, serverName, token, true, lookup);
+    }
+
+    /** Whether a token must not go to a server without TLS, unless the URL says so. */
+    boolean protectsToken() {
+        return token.isPresent() && !allowsPlainToken;
+    }
+
+    /**
+     * The base URL of a server given as host and port only: https if there is a CA to trust. Fails if a token would leave
+     * this machine unencrypted.
+     */
     public URI url(HostPort hostPort) {
-        return URI.create(scheme() + "://" + hostPort);
+        if (files.isEmpty() && protectsToken() && !hostPort.isLoopback()) {
+            throw new CliFailure(ExitCode.USAGE, ServerUrls.TOKEN_NEEDS_CA);
+        }
+        return URI.create((files.isPresent() ? "https://" : "http://") + hostPort);
     }
 
     public Optional<TlsFiles> files() {
@@ -93,10 +121,6 @@ public final class Connector implements Transport {
 
     public Optional<String> serverName() {
         return serverName;
-    }
-
-    String scheme() {
-        return files.isPresent() ? "https" : "http";
     }
 
     /** Why a connection failed; empty if the server just did not answer. */

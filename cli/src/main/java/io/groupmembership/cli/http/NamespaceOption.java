@@ -1,9 +1,11 @@
 package io.groupmembership.cli.http;
 
+import io.groupmembership.protocol.Names;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The namespace of a group or key. */
@@ -13,22 +15,25 @@ public final class NamespaceOption {
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAMESPACE",
-            description = "The namespace (default: default).")
+            description = "The namespace. Default: $GM_NAMESPACE, else default.")
     private String namespace = DEFAULT;
 
-    /**
-     * Returns a warning if the command uses the namespace {@code default}, although the environment names another. Agents
-     * and libraries read that variable, but scripts rely on the default of gm.
-     */
-    public static Optional<String> warning(ParseResult command, Optional<String> variable) {
+    /** Makes {@code GM_NAMESPACE} the namespace of a command that would otherwise use {@code default}. */
+    public static void applyVariable(ParseResult command, Optional<String> variable) {
         OptionSpec option = command.commandSpec().findOption("--namespace");
         boolean usesDefault = option != null
                 && List.of(DEFAULT, List.of(DEFAULT)).contains(option.getValue())
                 && !command.hasMatchedOption(option)
                 && !command.hasMatchedOption("--all-namespaces");
-        return variable.filter(name -> usesDefault && !name.equals(DEFAULT))
-                .map(name -> "warning: gm uses the namespace default, although GM_NAMESPACE is "
-                        + ApiPath.printable(name) + ": add --namespace \"$GM_NAMESPACE\", or --namespace default");
+        if (usesDefault && variable.isPresent()) {
+            String name = variable.get();
+            Names.namespaceProblem(name).ifPresent(problem -> {
+                throw new ParameterException(
+                        command.commandSpec().commandLine(),
+                        "GM_NAMESPACE '" + ApiPath.printable(name) + "' " + problem);
+            });
+            Object _ = option.setValue(option.isMultiValue() ? List.of(name) : name);
+        }
     }
 
     public String namespace() {

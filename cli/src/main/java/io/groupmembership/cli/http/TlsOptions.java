@@ -9,8 +9,10 @@ import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.protocol.tls.UnreadableFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -21,6 +23,8 @@ import picocli.CommandLine.Option;
 public final class TlsOptions {
     /** The heading of these options in a command's help. */
     public static final String HEADING = "%nTLS and credentials:%n";
+
+    private static final String HTTP = "http://";
 
     @Option(
             names = "--ca",
@@ -76,8 +80,29 @@ public final class TlsOptions {
                 : new TlsFiles(file, local.flatMap(TlsFiles::certificate), local.flatMap(TlsFiles::key)));
         return new Connector(
                 files,
-                serverName.or(() -> invocation.variable("GM_SERVER_NAME")),
+                serverName.or(() -> invocation.nameVariable("GM_SERVER_NAME")),
                 token.map(file -> token(invocation, file)));
+    }
+
+    /**
+     * Creates the connector for admin ports, whose addresses may begin with {@code http://}. A token then goes to all nodes
+     * of that cluster unencrypted. {@link #withoutHttp} gives the host and port of each address.
+     */
+    public Connector adminConnector(Invocation invocation, String option, List<String> addresses) {
+        Connector connector = connector(invocation, Optional.empty());
+        List<String> plain =
+                addresses.stream().filter(text -> text.startsWith(HTTP)).toList();
+        if (plain.isEmpty()) {
+            return connector;
+        }
+        // this refuses a CA
+        List<URI> _ = ServerList.parse(option, String.join(",", plain), connector);
+        return plain.equals(addresses) ? connector.allowingPlainToken() : connector;
+    }
+
+    /** Removes {@code http://} from the address of an admin port. */
+    public static String withoutHttp(String address) {
+        return address.startsWith(HTTP) ? address.substring(HTTP.length()) : address;
     }
 
     /** Reads the file again for each request. Standard input, or a pipe, is read only once. */
@@ -108,14 +133,15 @@ public final class TlsOptions {
 
     /** Whether any of these options is given. */
     public boolean isGiven() {
-        return ca.isPresent()
-                || certificate.isPresent()
-                || key.isPresent()
-                || tokenFile.isPresent()
-                || serverName.isPresent();
+        return ca.isPresent() || serverName.isPresent() || hasCredentials();
+    }
+
+    /** Whether an option says who the caller is. */
+    public boolean hasCredentials() {
+        return certificate.isPresent() || key.isPresent() || tokenFile.isPresent();
     }
 
     private static Optional<Path> given(Invocation invocation, Optional<Path> option, String variable) {
-        return option.or(() -> invocation.variable(variable).map(Path::of));
+        return option.or(() -> invocation.nameVariable(variable).map(Path::of));
     }
 }

@@ -18,8 +18,9 @@ public final class AdminOptions {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description = "The admin port of any node of the cluster; can be repeated."
-                    + " Default: the cluster that gm up runs here.")
+            description =
+                    "The admin port of any node of the cluster; can be repeated. With http:// before it, a token is sent unencrypted."
+                            + " Default: the cluster that gm up runs here.")
     private List<String> admin = new ArrayList<>();
 
     @Option(names = "--data", paramLabel = "DIR", description = Invocation.DATA_HELP)
@@ -38,7 +39,7 @@ public final class AdminOptions {
         if (!admin.isEmpty() && data.isPresent()) {
             throw new CliFailure(ExitCode.USAGE, "--admin and --data name different clusters: use only one of them");
         }
-        return admin;
+        return admin.stream().map(TlsOptions::withoutHttp).toList();
     }
 
     public ClusterDirectory directory(Invocation invocation) {
@@ -46,7 +47,8 @@ public final class AdminOptions {
     }
 
     public Connector connector(Invocation invocation) {
-        return tls.connector(
-                invocation, admin.isEmpty() ? directory(invocation).tls().administrator() : Optional.empty());
+        return admin.isEmpty()
+                ? tls.connector(invocation, directory(invocation).tls().administrator())
+                : tls.adminConnector(invocation, "--admin", admin);
     }
 }

@@ -28,7 +28,7 @@ public final class ServerOptions {
             names = "--server",
             paramLabel = "URL[,URL]",
             description = "Nodes to ask; if one fails, the next one is tried."
-                    + " Default: $GM_SERVER, else the nodes of gm up.")
+                    + " Default: $GM_SERVER, else those of the agent that runs gm, else those of gm up.")
     private Optional<String> server = Optional.empty();
 
     @Option(
@@ -62,10 +62,12 @@ public final class ServerOptions {
     }
 
     /**
-     * The servers of {@code --server} or {@code --kubernetes}, else GM_SERVER, else GM_KUBERNETES, else the running
+     * The servers of {@code --server} or {@code --kubernetes}, else GM_SERVER, else GM_KUBERNETES, else those of the agent that runs this gm, else the running
      * {@code gm up}, else its default ports.
      */
-    public Target target(Invocation invocation) {
+    public Target target(Invocation caller) {
+        Invocation invocation =
+                server.isPresent() || kubernetes.isGiven() ? caller : caller.withAgentConnection(tls.hasCredentials());
         if (kubernetes.isGiven() && (server.isPresent() || tls.isGiven())) {
             throw new CliFailure(
                     ExitCode.USAGE,
@@ -90,7 +92,7 @@ public final class ServerOptions {
         return new Target(
                 text.map(servers -> ServerList.parse(server.isPresent() ? "--server" : "GM_SERVER", servers, connector))
                         .or(() -> local)
-                        .orElse(ServerList.LOCAL),
+                        .orElseGet(() -> ServerList.local(connector)),
                 connector);
     }
 

@@ -40,16 +40,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class BackupCommandTest {
     private static final String SNAPSHOT = "what a cluster knows";
-    static final String BACKUP = backup();
+    static final String BACKUP = backupOf("c0ffee00-0000-4000-8000-000000000000");
 
     @TempDir
     private Path directory = Path.of("");
 
-    private static String backup() {
+    private static String backupOf(String clusterId) {
         byte[] snapshot = SNAPSHOT.getBytes(StandardCharsets.UTF_8);
         String sum = HexFormat.of().formatHex(BackupFrame.newSha256().digest(snapshot));
-        BackupHeader header = new BackupHeader(
-                "c0ffee00-0000-4000-8000-000000000000", "local", 0, 28, 1, "node-1", 1, 2, 1, snapshot.length, sum);
+        BackupHeader header = new BackupHeader(clusterId, "local", 0, 28, 1, "node-1", 1, 2, 1, snapshot.length, sum);
         return new String(BackupFrame.head(Json.write(header)), StandardCharsets.UTF_8) + SNAPSHOT;
     }
 
@@ -273,7 +272,7 @@ final class BackupCommandTest {
         List<String> before = List.of(
                 "20200101T000000Z.gmbackup", "29990101T000000Z.gmbackup", "29990102T000000Z.gmbackup", "mine.gmbackup");
         for (String name : before) {
-            Files.writeString(directory.resolve(name), "old");
+            Files.writeString(directory.resolve(name), BACKUP);
         }
 
         try (CannedServer down = CannedServer.problem(503, "no majority");
@@ -403,17 +402,18 @@ final class BackupCommandTest {
     }
 
     @Test
-    void keepSaysThatTheBackupWasWrittenIfAnOldOneCannotBeDeleted() throws IOException {
-        Path old = directory.resolve("20200101T000000Z.gmbackup");
-        Files.createDirectories(old.resolve("content"));
+    void keepDeletesNothingButThisClustersBackups() throws IOException {
+        Path own = Files.writeString(directory.resolve("20200101T000000Z.gmbackup"), BACKUP);
+        Path foreign = Files.writeString(directory.resolve("20200102T000000Z.gmbackup"), backupOf("another"));
+        Path unknown = Files.writeString(directory.resolve("20200103T000000Z.gmbackup"), "no header");
+        Path folder = Files.createDirectory(directory.resolve("20200104T000000Z.gmbackup"));
         try (CannedServer node = node()) {
-            GmRun run = backup(node, directory.toString(), "--keep", "1");
-
-            assertThat(run.exitCode()).isOne();
-            assertThat(run.err())
-                    .startsWith("error: wrote " + directory)
-                    .contains("but can't delete older backups: " + old + ": directory not empty");
+            assertThat(backup(node, directory.toString(), "--keep", "1").exitCode())
+                    .isZero();
         }
+
+        assertThat(own).doesNotExist();
+        assertThat(List.of(foreign, unknown, folder)).allMatch(Files::exists);
     }
 
     private Path pipe(String name) throws IOException, InterruptedException {

@@ -11,25 +11,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NamespaceOptionTest {
     @ParameterizedTest
     @CsvSource({
-        "staging, kv put k v, true",
-        "staging, members g, true",
-        "staging, groups, true",
-        "staging, groups delete g, true",
-        "staging, kv put k v -n default, false",
-        "staging, kv put k v -n staging, false",
-        "staging, groups -A, false",
-        "staging, nodes, false",
-        "default, kv put k v, false",
-        "'', kv put k v, false"
+        "staging, kv put k v, /namespaces/staging/",
+        "staging, members g, /namespaces/staging/",
+        "staging, groups delete g, /namespaces/staging/",
+        "staging, watch g, /namespaces/staging/",
+        "staging, kv put k v -n default, /namespaces/default/",
+        "NOT-VALID, groups -A, /v1/groups",
+        "NOT-VALID, nodes, /v1/nodes",
+        "'', kv put k v, /namespaces/default/"
     })
-    void gmWarnsIfItIgnoresTheNamespaceOfItsEnvironment(String variable, String command, boolean warns) {
+    void gmFollowsTheNamespaceOfItsEnvironment(String variable, String command, String path) {
         try (CannedServer server = CannedServer.problem(403, "denied")) {
             GmRun run = GmRun.of(Map.of("GM_SERVER", server.url(), "GM_NAMESPACE", variable), "", command.split(" "));
 
-            assertThat(run.err()).contains("denied");
-            assertThat(run.err().startsWith("warning: gm uses the namespace default, although GM_NAMESPACE is staging"))
-                    .isEqualTo(warns);
-            assertThat(server.seen().toString().contains("staging")).isEqualTo(command.endsWith("staging"));
+            assertThat(run.err()).contains("denied").hasLineCount(1);
+            assertThat(server.seen().getFirst().uri()).contains(path);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kv put k v", "groups", "dns"})
+    void anInvalidNamespaceIsToldByTheNameOfItsVariable(String command) {
+        GmRun run = GmRun.of(Map.of("GM_NAMESPACE", "staging\r"), "", command.split(" "));
+
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err()).startsWith("error: GM_NAMESPACE 'staging?' must be");
     }
 }

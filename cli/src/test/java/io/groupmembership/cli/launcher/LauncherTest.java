@@ -310,6 +310,9 @@ final class LauncherTest extends FakeRepository {
         assertThat(gm("join", "--server", "http://a", "--group", "g").out()).doesNotContain("https:", "--ca");
         environment.put("GM_SERVER", "http://a");
         assertThat(gm("join", "--group", "g").out()).doesNotContain("https:", "--ca");
+        environment.remove("GM_SERVER");
+        environment.put("GM_AGENT_SERVER", "http://a");
+        assertThat(gm("join", "--group", "g").out()).doesNotContain("https:", "--ca");
     }
 
     @Test

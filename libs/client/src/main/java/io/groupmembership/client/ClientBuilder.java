@@ -65,7 +65,7 @@ public final class ClientBuilder {
         this.environment = environment;
     }
 
-    /** The nodes, separated by commas: URLs, or {@code host:port}, which means TLS if there is a CA. */
+    /** The nodes, separated by commas: URLs, or {@code host:port}, which means TLS if there is a CA or a token. */
     public ClientBuilder servers(@Nullable String urls) {
         return set(Setting.SERVERS, urls);
     }
@@ -87,7 +87,7 @@ public final class ClientBuilder {
         return set(Setting.NAMESPACE, namespace);
     }
 
-    /** The CAs to trust (PEM); by default those of the Java runtime. */
+    /** The CAs to trust (PEM); by default those of the Java runtime. No server may then have {@code http://}. */
     public ClientBuilder ca(@Nullable Path file) {
         return set(Setting.CA, file);
     }
@@ -161,7 +161,7 @@ public final class ClientBuilder {
     }
 
     private URI agentUrl(String text) {
-        List<URI> urls = parse(Setting.AGENT, text, false);
+        List<URI> urls = parse(Setting.AGENT, text, false, false);
         if (urls.size() > 1) {
             throw invalid(Setting.AGENT, "must be one URL");
         }
@@ -169,12 +169,16 @@ public final class ClientBuilder {
     }
 
     private List<URI> nodeUrls(String text) {
-        return parse(Setting.SERVERS, text, value(Setting.CA).isPresent());
+        return parse(
+                Setting.SERVERS,
+                text,
+                value(Setting.CA).isPresent(),
+                value(Setting.TOKEN_FILE).isPresent());
     }
 
-    private List<URI> parse(Setting setting, String text, boolean tlsUnlessSaid) {
+    private List<URI> parse(Setting setting, String text, boolean hasCa, boolean hasToken) {
         try {
-            return ServerUrls.parseEach(text, tlsUnlessSaid).stream()
+            return ServerUrls.parseEach(text, hasCa, hasToken).stream()
                     .map(url -> URI.create(url.toString()))
                     .toList();
         } catch (IllegalArgumentException e) {

@@ -129,14 +129,21 @@ public final class MembershipClient {
         return Lease.of(requiredAgent(), listener);
     }
 
-    /** Runs the work whenever this process leads. Requires an agent, like {@link #lease()}. */
+    /**
+     * Runs the work whenever a {@code FakeAgent} gives this process the lead.
+     *
+     * @throws IllegalArgumentException for any other agent
+     * @deprecated Without a job, the work would run in every process of the leader. Use {@link #whileLeader(String,
+     *     Lease.Work)}.
+     */
+    @Deprecated
     public Lease whileLeader(Lease.Work work) {
         return Lease.whileLeader(requiredAgent(), work);
     }
 
     /**
      * Runs the work whenever this process leads. Among the member's processes that name this job, only one leads at a
-     * time.
+     * time. Requires an agent, like {@link #lease()}.
      */
     public Lease whileLeader(String job, Lease.Work work) {
         return Lease.whileLeader(requiredAgent(), job, work);

@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
+import io.groupmembership.protocol.client.FakeAgent;
+import io.groupmembership.protocol.client.Lease;
 import io.groupmembership.testing.TlsContexts;
 import java.net.URI;
 import java.nio.file.Files;
@@ -71,6 +73,28 @@ class ClientBuilderTest {
             assertThat(node.requests())
                     .map(request -> request.getRequestURI().getPath())
                     .containsExactly("/v1/namespaces/shop/groups/a", "/v1/namespaces/default/groups/a");
+        }
+    }
+
+    @Test
+    void withATokenHostAndPortMeanTls() throws Exception {
+        Path token = Files.writeString(directory.resolve("token"), "secret");
+
+        assertThat(builder().servers("a:1,http://b:2").tokenFile(token).build().toString())
+                .endsWith("[https://a:1, http://b:2]");
+        assertThatThrownBy(builder().servers("a:1,http://b:2").ca(token)::build)
+                .hasMessageStartingWith("servers: must not be http://b:2 if a CA is set");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void aFunctionNeedsAJobExceptWithAFakeAgent() throws Exception {
+        assertThatThrownBy(() -> builder().agent("127.0.0.1:1").build().whileLeader(term -> {}))
+                .hasMessageStartingWith("job is required");
+        try (FakeAgent agent = FakeAgent.start();
+                Lease lease = builder().agent(agent.uri().toString()).build().whileLeader(term -> term.sleep(LIFE))) {
+            long token = agent.giveLead();
+            assertThat(lease.leadership()).contains(token);
         }
     }
 

@@ -12,6 +12,10 @@ import java.util.regex.Pattern;
  * @param urls all with TLS, or all without
  */
 public record ServerUrls(List<ServerUrl> urls) {
+    /** What gm and the agent say to a caller that has a token, and no CA for a node that needs one. */
+    public static final String TOKEN_NEEDS_CA =
+            "--ca: is required to send a token over TLS. To send it unencrypted, write http://HOST:PORT";
+
     private static final String FORM = "must be http://host:port, https://host:port or host:port, not '";
 
     /** The characters of a path in RFC 3986, except the comma, which separates nodes. */
@@ -54,7 +58,11 @@ public record ServerUrls(List<ServerUrl> urls) {
      * @throws IllegalArgumentException with a phrase that follows the field's name
      */
     public static ServerUrls parse(String text, boolean tlsUnlessSaid) {
-        List<ServerUrl> urls = parseEach(text, tlsUnlessSaid);
+        return uniform(parseEach(text, tlsUnlessSaid));
+    }
+
+    /** @throws IllegalArgumentException if only some of the nodes use TLS */
+    public static ServerUrls uniform(List<ServerUrl> urls) {
         boolean tls = urls.get(0).tls();
         if (urls.stream().anyMatch(url -> url.tls() != tls)) {
             throw new IllegalArgumentException("must be all http:// or all https://");
@@ -74,6 +82,21 @@ public record ServerUrls(List<ServerUrl> urls) {
             throw new IllegalArgumentException(FORM + text + "'");
         }
         return List.copyOf(urls);
+    }
+
+    /**
+     * Parses the nodes of a caller that may have a CA or a token. With either, {@code host:port} means https, so that
+     * only {@code http://} sends a token unencrypted. That is refused with a CA, whose owner expects TLS.
+     */
+    public static List<ServerUrl> parseEach(String text, boolean hasCa, boolean hasToken) {
+        List<ServerUrl> urls = parseEach(text, hasCa || hasToken);
+        for (ServerUrl url : urls) {
+            if (hasCa && !url.tls()) {
+                throw new IllegalArgumentException(
+                        "must not be " + url + " if a CA is set: write https://, or remove the CA");
+            }
+        }
+        return urls;
     }
 
     private static ServerUrl url(String word, boolean tlsUnlessSaid) {

@@ -14,6 +14,7 @@ import io.groupmembership.sidecar.heartbeat.HeartbeatCounts.DatagramResult;
 import io.groupmembership.sidecar.member.HeartbeatTarget;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.rules.AgentState;
+import io.groupmembership.sidecar.rules.membership.UnseenChanges;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -170,6 +171,9 @@ public final class DatagramHandler implements HeartbeatTarget {
             long intervalNanos = repeatAfterNanos * REPEATS_IN_AN_INTERVAL;
             agent.onPing(ping.incarnation(), ping.fingerprint(), intervalNanos, from.protocol());
             agent.onHeartbeat(ping.incarnation(), ping.view(), ping.ownPosition(), intervalNanos);
+            agent.checkForChange(
+                    ping.incarnation(),
+                    new UnseenChanges.Ping(ping.seat(), ping.epoch(), ping.view(), ping.ownPosition()));
         }
         return result;
     }

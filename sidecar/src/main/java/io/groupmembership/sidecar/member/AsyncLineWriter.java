@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.protocol.ControlCharacters;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,7 +49,7 @@ public final class AsyncLineWriter {
     private void writeAll() {
         try {
             while (true) {
-                out.println(next());
+                out.println(ControlCharacters.escapeAll(next()));
                 out.flush();
                 written();
             }

@@ -44,6 +44,6 @@ public final class ErrorLog implements AgentLog {
         String message = e.getMessage();
         String text = message == null || message.isBlank() ? e.getClass().getSimpleName() : message;
         String prefix = e instanceof java.net.UnknownHostException ? "unknown host " : "";
-        return prefix + text.replaceAll("\\p{Cntrl}+", " ");
+        return prefix + text.replaceAll("\\p{Cc}+", " ");
     }
 }

@@ -145,9 +145,19 @@ public final class Lease implements AutoCloseable {
         return new Lease(agent, Optional.of(listener), Optional.empty(), Optional.empty()).start();
     }
 
-    /** Runs the work whenever this process leads, until the lease is closed. */
+    /**
+     * Runs the work whenever a {@link FakeAgent} gives this process the lead.
+     *
+     * @throws IllegalArgumentException for any other agent
+     * @deprecated Without a job, the work would run in every process of the leader. Use {@link #whileLeader(URI, String,
+     *     Work)}.
+     */
+    @Deprecated
     public static Lease whileLeader(URI agent, Work work) {
-        return new Lease(agent, Optional.empty(), Optional.empty(), Optional.of(work)).start();
+        AgentReader fake = FakeAgent.connect(agent, false)
+                .orElseThrow(() -> new IllegalArgumentException("job is required, so that the work runs in only one"
+                        + " process of the member: name it, as in whileLeader(\"reports\", work)"));
+        return new Lease(fake, BootClock.system(), Optional.empty(), Optional.empty(), Optional.of(work)).start();
     }
 
     /**

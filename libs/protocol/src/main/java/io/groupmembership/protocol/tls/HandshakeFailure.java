@@ -78,6 +78,6 @@ public final class HandshakeFailure {
         String message = failure.getMessage();
         return message == null
                 ? failure.getClass().getSimpleName()
-                : message.replaceAll("\\p{Cntrl}+", " ").strip();
+                : message.replaceAll("\\p{Cc}+", " ").strip();
     }
 }

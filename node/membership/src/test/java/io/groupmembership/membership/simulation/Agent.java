@@ -88,7 +88,7 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     private final World world;
 
     /** Those whose processes may live. */
-    private final List<LauncherModel> launchers = new ArrayList<>();
+    final List<LauncherModel> launchers = new ArrayList<>();
 
     /** The open requests of the local API. Each answers if it can, and returns whether it is over. */
     private final List<BooleanSupplier> requests = new ArrayList<>();

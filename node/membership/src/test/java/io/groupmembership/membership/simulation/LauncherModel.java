@@ -30,6 +30,7 @@ final class LauncherModel implements CommandRun.Launcher, LeaderProcess {
     private int settings;
 
     int job = LivenessChecks.LEAD;
+    boolean ignoresStopSignal;
     long terminateAtNanos;
     long killAtNanos = -1;
 
@@ -166,8 +167,11 @@ final class LauncherModel implements CommandRun.Launcher, LeaderProcess {
 
     /** A process may end at once, take its time, or ignore the signal. The bounds for handovers are for the first kind. */
     private long someShutdown() {
+        if (ignoresStopSignal) {
+            return 3_600 * World.SECOND;
+        }
         long longestNanos =
-                Math.max(10 * World.SECOND, agent.options.stop().grace().toNanos());
+                Math.max(10 * World.SECOND, agent.options.stop().moveGrace().toNanos());
         return world.between(0, simulation.isCalm() || world.chance(0.6) ? 10 * World.MILLI : longestNanos);
     }
 

@@ -7,7 +7,6 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.Member;
 import io.groupmembership.protocol.HeartbeatMode;
-import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.rules.settings.StopMethod;
 import io.groupmembership.sidecar.rules.settings.WhileLeaderOptions;
 import java.time.Duration;
@@ -69,6 +68,18 @@ final class Scenario {
         return agent;
     }
 
+    /** Adds a member on a machine whose command has the default options, and runs for each shard or on the leader. */
+    Agent joinCommand(String memberId, boolean perShard) {
+        WhileLeaderOptions always = new WhileLeaderOptions(Duration.ofSeconds(2), false, false, Duration.ZERO);
+        Agent agent = start(
+                memberId,
+                Optional.of(always).filter(_ -> !perShard),
+                perShard,
+                StopMethod.DEFAULT.withDefaultMoveGrace());
+        run(1);
+        return agent;
+    }
+
     private Agent join(String memberId, boolean perShard) {
         Agent agent = start(memberId, Optional.empty(), perShard);
         run(1);
@@ -76,6 +87,10 @@ final class Scenario {
     }
 
     private Agent start(String memberId, Optional<WhileLeaderOptions> whileLeader, boolean perShard) {
+        return start(memberId, whileLeader, perShard, StopMethod.DEFAULT);
+    }
+
+    private Agent start(String memberId, Optional<WhileLeaderOptions> whileLeader, boolean perShard, StopMethod stop) {
         simulation.agentOptions = drawn -> new SimulatedAgentOptions(
                 drawn.group(),
                 memberId,
@@ -85,7 +100,7 @@ final class Scenario {
                 perShard || whileLeader.isPresent(),
                 whileLeader,
                 Optional.of(Duration.ofSeconds(2)).filter(_ -> perShard),
-                new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.empty(), false),
+                stop,
                 Optional.empty(),
                 Optional.empty());
         Agent agent = (Agent) simulation

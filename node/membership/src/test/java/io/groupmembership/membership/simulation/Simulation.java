@@ -144,7 +144,11 @@ final class Simulation {
 
     /** An exception out of the rules is a violation too. */
     static Outcome run(Plan plan, Parts parts, @Nullable Consumer<String> tracer) {
-        Simulation simulation = new Simulation(plan, parts, tracer);
+        return run(new Simulation(plan, parts, tracer));
+    }
+
+    static Outcome run(Simulation simulation) {
+        Plan plan = simulation.plan;
         Optional<String> violation = Optional.empty();
         try {
             simulation.run();

@@ -16,6 +16,7 @@ import io.groupmembership.sidecar.rules.lease.MemberSnapshot;
 import io.groupmembership.sidecar.rules.lease.MemberState;
 import io.groupmembership.sidecar.rules.membership.ApiCheck;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
+import io.groupmembership.sidecar.rules.membership.UnseenChanges;
 import io.groupmembership.sidecar.rules.output.AgentLog;
 import io.groupmembership.sidecar.rules.pod.PodProbes;
 import io.groupmembership.sidecar.rules.pod.PreStopHooks;
@@ -237,6 +238,13 @@ public class AgentState {
     public void onPing(long ofIncarnation, long fingerprint, long intervalNanos, DatagramPath path) {
         if (ofIncarnation == snapshot().incarnation()) {
             lifecycle.watch().ifPresent(watch -> watch.onPing(fingerprint, intervalNanos, path));
+        }
+    }
+
+    /** Lets an idle member fetch a change that the fingerprint does not show. Call this after {@link #onHeartbeat}. */
+    public void checkForChange(long ofIncarnation, UnseenChanges.Ping ping) {
+        if (ofIncarnation == snapshot().incarnation()) {
+            lifecycle.watch().ifPresent(watch -> watch.checkForChange(ping));
         }
     }
 

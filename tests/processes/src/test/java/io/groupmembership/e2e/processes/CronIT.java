@@ -124,6 +124,7 @@ class CronIT {
                 "m1",
                 "--while-leader",
                 "--or-skip",
+                "--hold=0s",
                 "--",
                 "sh",
                 "-c",

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,12 @@ class IdleMembersIT {
         trial.measure(() -> {
             awaitIdle(idle);
             trial.awaitThat("the others are connected", () -> usesApi(next, cluster) && usesApi(leader, cluster));
+
+            String member = trial.group().path() + "/members/idle";
+            Map<String, Object> change = Map.of("metadata", Map.of("role", "replica"));
+            assertThat(trial.node().post(member, change).status()).isEqualTo(200);
+            trial.awaitThat("it fetches its new metadata", () -> usesApi(idle, cluster));
+            awaitIdle(idle);
 
             long incarnation = idle.incarnation();
             idle.signal(Signal.STOP);

@@ -332,7 +332,7 @@ class LanguageCasesIT extends Scenarios {
                     def emit(self, record): super().emit(record); os._exit(0)
                 logging.basicConfig(level=logging.ERROR, handlers=[FirstError()])
                 %s
-                groupmembership.Lease(lambda term: work(term), agent="http://127.0.0.1:%d").wait()
+                groupmembership.Lease(lambda term: work(term), job="j", agent="http://127.0.0.1:%d").wait()
                 """.formatted(function, port);
 
         assertThat(Toolchains.run(directory, "python3", "-B", "-c", program, Toolchains.PYTHON.toString()))

@@ -64,10 +64,15 @@ enum RealProgram {
             """, "--stop-grace=1m"),
 
     /** At SIGTERM it finishes its work, but does not exit. */
-    DOCKER("""
+    DOCKER(
+            """
             exec docker run --rm --name "CELL-$GM_MEMBER_ID" --label CELL --network none -v "$PWD:/cell" IMAGE /busybox sh -c \
               'trap "echo done >>/cell/work" TERM; echo working >>/cell/work; while :; do /busybox sleep 0.1; done'
-            """, "--stop-target=first", "--stop-time=4s", "--stop-command=docker rm -f CELL-$GM_MEMBER_ID");
+            """,
+            "--stop-target=first",
+            "--stop-time=4s",
+            "--stop-grace=4s",
+            "--stop-command=docker rm -f CELL-$GM_MEMBER_ID");
 
     final String script;
     private final String options;

@@ -224,7 +224,9 @@ class ShardsIT {
 
     private Path commands(Group group, String id) throws IOException {
         Path files = Files.createDirectories(directory.resolve(group.name()));
-        String[] options = {"--per-shard", "--stop-time", "300ms", "--", "sh", "-c", WORKER, files.toString()};
+        String[] options = {
+            "--per-shard", "--stop-time", "300ms", "--stop-grace", "300ms", "--", "sh", "-c", WORKER, files.toString()
+        };
         agents.put(id, AgentProcess.join(directory, cluster.urls(), group.name(), id, options));
         return files.resolve("log");
     }

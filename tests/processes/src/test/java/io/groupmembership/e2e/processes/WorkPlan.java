@@ -26,7 +26,7 @@ record WorkPlan(
 
     static final Duration SHORT_STOP = Duration.ofSeconds(3);
 
-    /** Only the first process of a member asks for the lead without a job, because all that do so lead at once. */
+    /** The work of the first process of a member. Its job is named after the process, so no other competes for it. */
     static final String LEAD = "lead";
 
     /** The job that only the second process of a member runs. */

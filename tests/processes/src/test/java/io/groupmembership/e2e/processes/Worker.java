@@ -53,7 +53,9 @@ final class Worker {
         URI agent = URI.create(System.getenv("GM_AGENT"));
         for (String name : arguments[2].split(",", -1)) {
             Runnable close = switch (name) {
-                case "lead" -> Lease.whileLeader(agent, term -> worker.run(name, term))::close;
+                case "lead" ->
+                    Lease.whileLeader(agent, "lead-" + ProcessHandle.current().pid(), term -> worker.run(name, term))
+                            ::close;
                 case "shards" -> Shards.of(agent, term -> worker.run("shard-" + term.shard(), term))::close;
                 case "shard-handler" -> Shards.of(agent, worker.new Handler())::close;
                 default -> Lease.whileLeader(agent, name, term -> worker.run(name, term))::close;

@@ -42,7 +42,7 @@ public record GroupDiscoveryProperties(
             @Nullable Path certificate,
             @Nullable Path key,
             @Nullable Path tokenFile) {
-        this(urls(servers, ca != null), namespace, secure, agent, ca, certificate, key, tokenFile);
+        this(urls(servers, ca != null, tokenFile != null), namespace, secure, agent, ca, certificate, key, tokenFile);
     }
 
     /** Creates properties without an agent, TLS or a token. */
@@ -50,12 +50,12 @@ public record GroupDiscoveryProperties(
         this(servers, namespace, secure, null, null, null, null, null);
     }
 
-    private static @Nullable List<URI> urls(String @Nullable [] servers, boolean hasCa) {
+    private static @Nullable List<URI> urls(String @Nullable [] servers, boolean hasCa, boolean hasToken) {
         String text = servers == null ? "" : String.join(",", servers);
         try {
             return text.isBlank()
                     ? null
-                    : ServerUrls.parseEach(text, hasCa).stream()
+                    : ServerUrls.parseEach(text, hasCa, hasToken).stream()
                             .map(url -> URI.create(url.toString()))
                             .toList();
         } catch (IllegalArgumentException e) {

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.groupmembership.client.MembershipClient;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** No test here calls a server. */
@@ -25,6 +29,18 @@ class SettingsTest {
         }
         try (var spring = spring("groupmembership.servers[0]=127.0.0.1:7701")) {
             assertThat(spring.getBean(MembershipClient.class).toString()).endsWith("[http://127.0.0.1:7701]");
+        }
+    }
+
+    @Test
+    void withATokenHostAndPortMeanTls(@TempDir Path directory) throws IOException {
+        Path token = Files.writeString(directory.resolve("token"), "secret");
+        try (var spring = Applications.start(
+                Empty.class,
+                "groupmembership.leadership.enabled=false",
+                "groupmembership.servers=127.0.0.1:7",
+                "groupmembership.token-file=file:" + token)) {
+            assertThat(spring.getBean(MembershipClient.class).toString()).endsWith("[https://127.0.0.1:7]");
         }
     }
 

@@ -155,10 +155,17 @@ public final class ApplicationState extends AgentContextSupport {
 
     /** The grace time for a planned stop, during which the lease is renewed. It is zero after a failed check. */
     public Duration grace() {
+        return hasFailed() ? Duration.ZERO : settings.stop().grace();
+    }
+
+    /** The grace time of a command whose work is drained or moved. It is zero after a failed check. */
+    public Duration moveGrace() {
+        return hasFailed() ? Duration.ZERO : settings.stop().moveGrace();
+    }
+
+    private boolean hasFailed() {
         return failedToken == member.candidacy().token()
-                        || (settings.role() == Candidacy.Role.LEADS_WHEN_READY && !passes)
-                ? Duration.ZERO
-                : settings.stop().grace();
+                || (settings.role() == Candidacy.Role.LEADS_WHEN_READY && !passes);
     }
 
     /** Why the command must not run at all. */

@@ -64,6 +64,9 @@ public final class PerShardController extends CommandController {
                 : Optional.empty();
         wanted = Set.copyOf(answer.map(Ownership.Answer::shards).orElse(List.of()));
         boolean isPlanned = takes || endRequest.equals(OptionalInt.of(ExitCode.LEFT));
+        Duration grace = takes && application.moveGrace().isPositive()
+                ? application.moveGrace()
+                : settings.stop().grace();
         for (CommandRun run : runs) {
             Grant grant = Objects.requireNonNull(grants.get(run));
             failing.onRunning(grant.shard(), run.startedNanos);
@@ -71,7 +74,7 @@ public final class PerShardController extends CommandController {
                 member.leaseEnd().ifPresent(run::extend);
             }
             if (run.isOver() || !wanted.contains(grant)) {
-                run.stop(isPlanned && !run.isOver() ? settings.stop().grace() : Duration.ZERO);
+                run.stop(isPlanned && !run.isOver() ? grace : Duration.ZERO);
             }
         }
         answer.filter(_ -> shards.hasList())

@@ -121,7 +121,9 @@ public final class WhileLeaderController extends CommandController {
         }
         if (!run.isStopped() && (run.isOver() || !leads || abandoned || stopRequested)) {
             boolean isPlanned = !abandoned && (stopRequested || !run.isOver());
-            run.stop(isPlanned ? application.grace() : Duration.ZERO);
+            boolean isMove = !stopRequested && !member.candidacy().isVoid();
+            Duration grace = isMove ? application.moveGrace() : application.grace();
+            run.stop(isPlanned ? grace : Duration.ZERO);
             if (leads && run.hasExitedByItself()) {
                 application.onCommandFinished();
             } else {

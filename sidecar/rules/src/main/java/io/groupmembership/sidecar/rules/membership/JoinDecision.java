@@ -83,6 +83,6 @@ sealed interface JoinDecision {
         String text = field == null || problem.detail().startsWith(field)
                 ? problem.detail()
                 : field + ": " + problem.detail();
-        return text.replaceAll("\\p{Cntrl}+", " ");
+        return text.replaceAll("\\p{Cc}+", " ");
     }
 }

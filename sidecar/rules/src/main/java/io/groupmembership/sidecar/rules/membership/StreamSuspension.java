@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * <ol>
  *   <li>The stream is suspended once all pings have carried the fingerprint of the state that the agent knows, for five
  *       seconds and for one and a half intervals. By then, each of three monitors has been heard.
- *   <li>It is resumed by a ping with any other fingerprint. It is also
+ *   <li>It is resumed by a ping with any other fingerprint, and for {@link UnseenChanges}. It is also
  *       resumed if only TCP works, because the pings that announce a change use UDP.
  *   <li>Silence does not resume it, or else all agents would connect in an outage of the nodes. But the member may have
  *       been removed. So after three silent intervals the agent polls every 20 to 40 seconds, until a node answers or

@@ -40,6 +40,7 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
     private final MemberLifecycle lifecycle;
     private final MemberShards shards;
     private final StreamSuspension suspension;
+    private final UnseenChanges unseenChanges;
     private final Backoff backoff;
 
     private long knownView;
@@ -63,6 +64,7 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         this.suspension = suspension;
         incarnation = member.snapshot().incarnation();
         lag = factory.streamLag(timer.now());
+        unseenChanges = new UnseenChanges(factory.random());
         backoff = Backoff.forRequests(factory.random());
         knownView = Math.max(0, member.snapshot().view() - 1);
         connectingUntilNanos = timer.now();
@@ -215,6 +217,13 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         }
         if (lag.isBehind()) {
             markFailing();
+        }
+    }
+
+    /** Resumes a suspended stream that has missed a change. Call this after {@link #onHeartbeat}. */
+    public void checkForChange(UnseenChanges.Ping ping) {
+        if (unseenChanges.onPing(ping, suspension.isSuspended() && lag.isBehind(), timer.now())) {
+            needStream(true);
         }
     }
 
