@@ -326,21 +326,19 @@ class StopTest extends AgentProcesses {
 
     @Test
     void theCommandLearnsTheAgentsConnectionInVariablesThatNoLibraryReads() throws Exception {
-        Path token = Files.writeString(directory.resolve("token"), "top-secret");
-        prefix = List.of("env", "-C", directory.toString(), "GM_AGENT_CA=/of/an/outer/agent");
+        Path token =
+                Path.of("").toAbsolutePath().relativize(Files.writeString(directory.resolve("token"), "top-secret"));
+        prefix = List.of("env", "GM_AGENT_CA=/of/an/outer/agent");
 
-        assertThat(exitCode(member("--token-file", "token", "--", "env"))).isZero();
+        assertThat(exitCode(member("--token-file", token.toString(), "--", "env")))
+                .isZero();
 
         assertThat(stdout().afterExit().lines())
-                .contains("GM_AGENT_SERVER=" + node.url(), "GM_AGENT_TOKEN_FILE=" + token.toRealPath(), "GM_AGENT_CA=")
+                .contains(
+                        "GM_AGENT_SERVER=" + node.url(),
+                        "GM_AGENT_TOKEN_FILE=" + token.toAbsolutePath(),
+                        "GM_AGENT_CA=")
                 .noneMatch(line -> line.contains("top-secret") || line.startsWith("GM_SERVER="));
-    }
-
-    @Test
-    void noMessagePassesAControlCharacterOn() throws Exception {
-        assertThat(exitCode(member("--", "no\u001b[2Jprogram"))).isEqualTo(127);
-
-        assertThat(errors()).contains("no\\u001b[2Jprogram");
     }
 
     @Test

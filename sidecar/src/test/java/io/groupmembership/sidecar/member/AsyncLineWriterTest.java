@@ -53,4 +53,15 @@ class AsyncLineWriterTest {
             assertThat(unread.read()).isPositive();
         }
     }
+
+    @Test
+    void controlCharactersAreEscaped() throws InterruptedException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        AsyncLineWriter lines = new AsyncLineWriter(new PrintStream(written, true, StandardCharsets.UTF_8));
+
+        lines.print("a\u009b2J\nb");
+        lines.awaitWritten(Duration.ofSeconds(20));
+
+        assertThat(written.toString(StandardCharsets.UTF_8)).isEqualTo("a\\u009b2J\\u000ab\n");
+    }
 }

@@ -74,7 +74,8 @@ class MoveGraceSimulationTest {
             group.amend(first, new Command.Amendment.Drained(true));
             group.run(1);
 
-            first.pause(group.simulation.world.now(), false);
+            first.host.heartbeatsAreCut = true;
+            first.host.changedNanos = group.simulation.world.now();
             group.run(23);
 
             assertThat(first.launchers).isEmpty();

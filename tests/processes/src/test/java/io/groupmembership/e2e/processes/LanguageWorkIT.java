@@ -136,7 +136,7 @@ class LanguageWorkIT extends Scenarios {
         first.awaitStart(1);
         ProbeProcess second = probe(worker, port);
         assertThat(probe(new Settings(language, Kind.LEAD, Manner.CLEAN), port).awaitStart(1))
-                .as("without a job")
+                .as("another job")
                 .isEqualTo(token);
 
         first.tell("close");
