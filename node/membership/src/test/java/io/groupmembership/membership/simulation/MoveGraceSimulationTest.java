@@ -75,7 +75,7 @@ class MoveGraceSimulationTest {
             group.run(1);
 
             first.host.heartbeatsAreCut = true;
-            first.host.changedNanos = group.simulation.world.now();
+            group.dropHttp(first);
             group.run(23);
 
             assertThat(first.launchers).isEmpty();

@@ -175,9 +175,8 @@ class LanguageWorkIT extends Scenarios {
         try {
             int port = agent.getAddress().getPort();
             ProbeProcess named = probe(new Settings(language, Kind.JOB, Manner.CLEAN), port);
-            assertThat(probe(new Settings(language, Kind.LEAD, Manner.CLEAN), port)
-                            .awaitStart(1))
-                    .isEqualTo(17);
+            ProbeProcess asking = probe(new Settings(language, Kind.TOKEN, Manner.CLEAN), port);
+            await("a process without a job leads").atMost(Nodes.TIMEOUT).until(() -> asking.token() == 17);
 
             named.errors().await("the job report can't run: upgrade the agent");
             assertStandsBy(named);
