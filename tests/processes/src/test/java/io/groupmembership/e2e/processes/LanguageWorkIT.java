@@ -165,7 +165,7 @@ class LanguageWorkIT extends Scenarios {
         HttpServer agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         agent.createContext("/v1/self", exchange -> {
             byte[] body = """
-     {"state":"member","incarnation":17,"leader":true,"leaseRemainingMillis":60000,\
+     {"state":"member","incarnation":17,"token":17,"leader":true,"leaseRemainingMillis":60000,\
      "leaseEndsBoottimeNanos":70000000000,"clock":"boottime"}""".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);

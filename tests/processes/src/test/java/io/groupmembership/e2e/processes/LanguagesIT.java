@@ -29,6 +29,6 @@ class LanguagesIT extends Scenarios {
                 Map.of("GM_AGENT", "http://127.0.0.1:" + port, "PYTHONPATH", Toolchains.PYTHON.toString());
 
         assertThat(Toolchains.run(Toolchains.PROBES, environment, "python3", "-B", "python_cases.py"))
-                .contains("Ran 6 tests", "Create the object after the fork");
+                .contains("Ran 7 tests", "Create the object after the fork");
     }
 }
