@@ -136,7 +136,7 @@ class LanguageWorkIT extends Scenarios {
         first.awaitStart(1);
         ProbeProcess second = probe(worker, port);
         assertThat(probe(new Settings(language, Kind.LEAD, Manner.CLEAN), port).awaitStart(1))
-                .as("without a job")
+                .as("another job")
                 .isEqualTo(token);
 
         first.tell("close");
@@ -165,7 +165,7 @@ class LanguageWorkIT extends Scenarios {
         HttpServer agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         agent.createContext("/v1/self", exchange -> {
             byte[] body = """
-     {"state":"member","incarnation":17,"leader":true,"leaseRemainingMillis":60000,\
+     {"state":"member","incarnation":17,"token":17,"leader":true,"leaseRemainingMillis":60000,\
      "leaseEndsBoottimeNanos":70000000000,"clock":"boottime"}""".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
@@ -175,9 +175,8 @@ class LanguageWorkIT extends Scenarios {
         try {
             int port = agent.getAddress().getPort();
             ProbeProcess named = probe(new Settings(language, Kind.JOB, Manner.CLEAN), port);
-            assertThat(probe(new Settings(language, Kind.LEAD, Manner.CLEAN), port)
-                            .awaitStart(1))
-                    .isEqualTo(17);
+            ProbeProcess asking = probe(new Settings(language, Kind.TOKEN, Manner.CLEAN), port);
+            await("a process without a job leads").atMost(Nodes.TIMEOUT).until(() -> asking.token() == 17);
 
             named.errors().await("the job report can't run: upgrade the agent");
             assertStandsBy(named);
