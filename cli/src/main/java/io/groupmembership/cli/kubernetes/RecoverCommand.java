@@ -125,7 +125,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--admin: is for nodes outside Kubernetes: omit --kubernetes, --namespace and --context");
         }
-        AdminRecovery recovery = AdminRecovery.observe(tls.connector(invocation, Optional.empty()), address);
+        AdminRecovery recovery = AdminRecovery.observe(tls.adminConnector(invocation, "--admin", List.of(address)), TlsOptions.withoutHttp(address));
         String nodeId = recovery.survivor().nodeId();
         String name = Objects.toString(recovery.survivor().clusterName(), "the cluster");
         recovery.table().print(progressStream());

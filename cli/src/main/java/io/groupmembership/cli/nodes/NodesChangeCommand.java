@@ -1,5 +1,6 @@
 package io.groupmembership.cli.nodes;
 
+import io.groupmembership.cli.http.TlsOptions;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
@@ -80,7 +81,7 @@ abstract class NodesChangeCommand implements Callable<Integer> {
 
     static HostPort address(String option, String text) {
         try {
-            return HostPort.parse(text);
+            return HostPort.parse(TlsOptions.withoutHttp(text));
         } catch (IllegalArgumentException e) {
             throw new CliFailure(ExitCode.USAGE, option + " '" + text + "': " + e.getMessage());
         }

@@ -62,7 +62,7 @@ final class NodesFormCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        AdminApi api = new AdminApi(tls.connector(invocation, Optional.empty()));
+        AdminApi api = new AdminApi(tls.adminConnector(invocation, "--at", List.of(at)));
         URI node = api.url(NodesChangeCommand.address("--at", at));
         RaftState state = NodeStart.awaitAny(invocation, api, List.of(node), TIMEOUT);
         if (!state.nodeId().equals(nodeId)) {
