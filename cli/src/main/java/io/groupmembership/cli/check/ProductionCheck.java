@@ -7,11 +7,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Names the items of docs/production.md that are missing. It skips those that the caller may not read, and never fails. */
 final class ProductionCheck {
     private static final String GROUP = "{.metadata.labels.groupmembership\\.io/group}";
+
+    /** Where a CronJob can name its server. JSON keeps a script of several lines on one. */
+    private static final String JOB_WORDS = Stream.of("containers", "initContainers")
+            .flatMap(kind -> Stream.of("command", "args", "env")
+                    .map(field -> "{.spec.jobTemplate.spec.template.spec." + kind + "[*]." + field + "}"))
+            .collect(Collectors.joining());
 
     private final Kubectl kubectl;
     private final List<String> missing = new ArrayList<>();
@@ -35,11 +43,10 @@ final class ProductionCheck {
     }
 
     private void checkClusters() {
-        Optional<Set<String>> backedUp = rows(
-                        "cronjobs",
-                        "{.metadata.namespace}|{.spec.jobTemplate.spec.template.metadata.labels.app\\.kubernetes\\.io/name}"
-                                + " suspend={.spec.suspend}")
-                .map(jobs -> namespaces(jobs, "groupmembership-backup suspend=false"));
+        Optional<List<List<String>>> jobs = rows(
+                "cronjobs",
+                "{.metadata.namespace}|{.spec.jobTemplate.spec.template.metadata.labels.app\\.kubernetes\\.io/name}"
+                        + " suspend={.spec.suspend}|" + JOB_WORDS);
         List<List<String>> clusters = rows(
                         "gmc",
                         "{.metadata.namespace}|{.metadata.name}|{.spec.replicas}|{.spec.scheduling.priorityClassName}"
@@ -56,7 +63,11 @@ final class ProductionCheck {
             addIf(cluster.get(3).isEmpty(), preemptible, name);
             addIf(!cluster.get(4).isEmpty(), limited, name);
             addIf(cluster.get(5).matches("plain .*|.* open"), open, name);
-            addIf(backedUp.filter(all -> !all.contains(cluster.get(0))).isPresent(), withoutBackup, name);
+            addIf(
+                    jobs.filter(all -> all.stream().noneMatch(job -> backsUp(job, cluster.get(0), cluster.get(1))))
+                            .isPresent(),
+                    withoutBackup,
+                    name);
         }
         report("three GM nodes for ", single);
         report("a PriorityClass for ", preemptible);
@@ -65,34 +76,33 @@ final class ProductionCheck {
         report("a nightly backup for ", withoutBackup);
     }
 
+    /** Whether a CronJob is an active backup job that has the address of this cluster's Service, or of one of its nodes. */
+    private static boolean backsUp(List<String> job, String namespace, String cluster) {
+        String name = Pattern.quote(cluster);
+        String domain = "(\\." + Pattern.quote(namespace) + "(\\.svc[\\w.-]*)?)"
+                + (job.getFirst().equals(namespace) ? "?" : "");
+        Pattern address =
+                Pattern.compile("(?<![\\w.-])(" + name + "|([\\w-]+\\.)?" + name + "-nodes)" + domain + ":\\d");
+        return job.get(1).equals("groupmembership-backup suspend=false")
+                && job.stream().skip(2).anyMatch(address.asPredicate());
+    }
+
     /** It does not evaluate selectors, so any budget of the namespace that is not the operator's counts. */
     private void checkMembers() {
         Optional<Set<String>> budgeted = rows(
                         "poddisruptionbudgets", "{.metadata.namespace}|{.metadata.labels.groupmembership\\.io/cluster}")
-                .map(budgets -> namespaces(budgets, ""));
-        List<List<String>> pods = rows(
-                        "pod",
-                        "{.metadata.namespace}|" + GROUP + "|{.metadata.annotations.groupmembership\\.io/readiness}",
-                        "-l",
-                        "groupmembership.io/group")
+                .map(budgets -> budgets.stream()
+                        .filter(budget -> budget.get(1).isEmpty())
+                        .map(List::getFirst)
+                        .collect(Collectors.toSet()));
+        List<List<String>> pods = rows("pod", "{.metadata.namespace}|" + GROUP, "-l", "groupmembership.io/group")
                 .orElse(List.of());
-        Set<String> readyEarly = new TreeSet<>();
         Set<String> unprotected = new TreeSet<>();
         for (List<String> pod : pods) {
             String group = pod.get(0) + "/" + pod.get(1);
-            addIf(List.of("", "none").contains(pod.get(2)), readyEarly, group);
             addIf(budgeted.filter(all -> !all.contains(pod.get(0))).isPresent(), unprotected, group);
         }
-        report("readiness: joined for ", readyEarly);
         report("a PodDisruptionBudget for ", unprotected);
-    }
-
-    /** The namespaces of the rows whose second field has this value. */
-    private static Set<String> namespaces(List<List<String>> rows, String value) {
-        return rows.stream()
-                .filter(row -> row.get(1).equals(value))
-                .map(List::getFirst)
-                .collect(Collectors.toSet());
     }
 
     private static void addIf(boolean condition, Set<String> names, String name) {

@@ -272,11 +272,13 @@ final class CheckKubernetesCommandTest {
     void missingItemsOfTheChecklistAreNamedWithoutAFailure() throws IOException {
         givenAHealthyInstallation();
         answer("get-gmc", "shop|demo|1||2|tls open\ngood|demo|3|groupmembership||tls kubernetes\n");
-        answer(
-                "get-cronjobs",
-                "good|groupmembership-backup suspend=false\nshop| suspend=false\nshop|groupmembership-backup suspend=true\n");
+        answer("get-cronjobs", """
+                good|groupmembership-backup suspend=false|https://demo:7700
+                shop| suspend=false|https://demo:7700
+                shop|groupmembership-backup suspend=true|https://demo:7700
+                """);
         answer("get-poddisruptionbudgets", "good|\nshop|demo\n");
-        answer("get-pod", "shop|web|\nshop|web|none\ngood|web|joined\n");
+        answer("get-pod", "shop|web\ngood|web\n");
         answer("get-clusterrolebindings", "groupmembership-operator-hosting\n");
 
         GmRun run = check();
@@ -285,7 +287,31 @@ final class CheckKubernetesCommandTest {
         assertThat(run.out())
                 .contains("missing for production: three GM nodes for shop/demo; a PriorityClass for shop/demo;"
                         + " CPU without a limit for shop/demo; TLS and access control for shop/demo; a nightly backup"
-                        + " for shop/demo; readiness: joined for shop/web; a PodDisruptionBudget for shop/web;"
+                        + " for shop/demo; a PodDisruptionBudget for shop/web;"
                         + " clusterNamespaces for the operator\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+        shop;  backup /backups --server https://demo:7700;                     true
+        shop;  backup /backups --server=demo:7700;                             true
+        shop;  gm backup /backups --server "http://demo.shop:7700" | tee log;  true
+        vault; backup /backups https://demo.shop.svc.cluster.local:7700;       true
+        shop;  backup --server https://demo-0.demo-nodes:7700,https://a:7700;  true
+        vault; backup --server https://demo-1.demo-nodes.shop.svc:7700;        true
+        shop;  backup /backups --server https://other:7700;                    false
+        shop;  backup /demo demo --server https://demo2:7700;                  false
+        shop;  backup /backups --server https://my-demo:7700;                  false
+        shop;  backup /backups --server https://demo.staging.svc:7700;         false
+        shop;  backup /backups --server https://other.demo:7700;               false
+        vault; backup /backups --server https://demo:7700;                     false
+        """)
+    void aBackupJobCountsOnlyForTheClusterThatItCalls(String namespace, String words, boolean counts)
+            throws IOException {
+        givenAHealthyInstallation();
+        answer("get-gmc", "shop|demo|3|groupmembership||tls kubernetes\n");
+        answer("get-cronjobs", namespace + "|groupmembership-backup suspend=false|" + words + "\n");
+
+        assertThat(check().out().contains("a nightly backup for shop/demo")).isEqualTo(!counts);
     }
 }

@@ -21,12 +21,18 @@ class ProductionIT {
             String name = namespace.name();
             namespace.apply(sample("production.yaml").replace("image: busybox:1", "image: APPLICATION_IMAGE"));
             namespace.awaitReady("demo", 3);
+            assertThat(namespace.kubectl("get", "pod/demo-0", "-o", "jsonpath={.spec.containers[0].resources}"))
+                    .contains("384Mi", "2Gi");
             namespace.awaitMembers("orders", 3);
             namespace.kubectl("rollout", "status", "deployment/orders", Namespace.TIMEOUT_OPTION);
             assertThat(missing(workstation)).contains("a nightly backup for " + name + "/demo");
 
-            namespace.apply(
-                    sample("backups.yaml").replace("groupmembership-ca.default.", "groupmembership-ca." + name + "."));
+            String backups =
+                    sample("backups.yaml").replace("groupmembership-ca.default.", "groupmembership-ca." + name + ".");
+            namespace.apply(backups.replace("https://demo:", "https://other:"));
+            assertThat(missing(workstation)).contains("a nightly backup for " + name + "/demo");
+
+            namespace.apply(backups);
             assertThat(missing(workstation)).doesNotContain(name + "/").contains("clusterNamespaces");
 
             namespace.kubectl("patch", "cronjob", "demo-backup", "-p", "{\"spec\": {\"suspend\": true}}");
