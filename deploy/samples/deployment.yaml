@@ -13,8 +13,6 @@ spec:
       annotations:
         # required only if several clusters allow the namespace
         groupmembership.io/cluster: demo
-        # for service-of-a-group.yaml: a rollout keeps the old pods until the new ones have joined
-        groupmembership.io/readiness: joined
         # metadata that other members can read
         groupmembership.io/metadata: tier=web,weight=10
     spec:

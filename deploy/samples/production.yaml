@@ -5,7 +5,7 @@ metadata:
   name: demo
 spec:
   replicas: 3
-  # raise this above 5,000 pods
+  # raise this above 5,000 pods; the memory keeps its defaults
   resources:
     requests: {cpu: 300m}
   scheduling:
@@ -34,7 +34,6 @@ spec:
       labels: {app: orders, groupmembership.io/group: orders}
       annotations:
         groupmembership.io/cluster: demo
-        groupmembership.io/readiness: joined
         groupmembership.io/priority: "1"
     spec:
       terminationGracePeriodSeconds: 5

@@ -1,6 +1,5 @@
 # A Service whose endpoints are the members of the group payments, and one whose only endpoint is the leader. Create
-# such Services without a selector: if you remove one later, Kubernetes keeps the old endpoints. Give the pods the
-# annotation groupmembership.io/readiness: joined, as deployment.yaml does, or a rollout can empty these Services.
+# such Services without a selector: if you remove one later, Kubernetes keeps the old endpoints.
 apiVersion: v1
 kind: Service
 metadata:

@@ -13,8 +13,6 @@ spec:
       labels: {app: worker, groupmembership.io/group: jobs}
       annotations:
         groupmembership.io/run: while-leader
-        # a new release must lead and work before it replaces the old one
-        groupmembership.io/trial: "true"
         # optional: the time between SIGTERM and SIGKILL when the pod loses the lead
         groupmembership.io/stop-time: 3s
         # optional: if this fails three times in a row, another pod takes over

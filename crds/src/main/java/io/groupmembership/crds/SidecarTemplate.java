@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param imagePullSecrets for the image, in the namespace of each pod
  * @param startup has no effect: the application's containers wait for the sidecar, and the pod joins once they run
  * @param readiness what the pod's readiness requires in addition to the application's own probe
+ * @param readyOnceJoined whether all pods are ready only from their first join on, unless readiness requires more
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -27,8 +28,9 @@ public record SidecarTemplate(
         List<LocalObjectReference> imagePullSecrets,
         @Nullable ResourceRequirements resources,
         @Nullable Startup startup,
-        @Nullable Readiness readiness) {
-    public static final SidecarTemplate EMPTY = new SidecarTemplate(null, null, List.of(), null, null, null);
+        @Nullable Readiness readiness,
+        @Nullable Boolean readyOnceJoined) {
+    public static final SidecarTemplate EMPTY = new SidecarTemplate(null, null, List.of(), null, null, null, null);
 
     private static final String CPU_LIMIT_IF_REQUIRED = "cpuLimitIfRequired";
 
@@ -38,13 +40,15 @@ public record SidecarTemplate(
             @Nullable List<LocalObjectReference> imagePullSecrets,
             @Nullable ResourceRequirements resources,
             @Nullable Startup startup,
-            @Nullable Readiness readiness) {
+            @Nullable Readiness readiness,
+            @Nullable Boolean readyOnceJoined) {
         this.image = image;
         this.imagePullPolicy = imagePullPolicy;
         this.imagePullSecrets = imagePullSecrets == null ? List.of() : List.copyOf(imagePullSecrets);
         this.resources = resources;
         this.startup = startup;
         this.readiness = readiness;
+        this.readyOnceJoined = readyOnceJoined;
     }
 
     /** Both values make the application's containers wait until the agent answers. */

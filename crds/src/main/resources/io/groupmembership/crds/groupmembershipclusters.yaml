@@ -135,7 +135,7 @@ spec:
                         maxLength: 253
                 resources:
                   type: object
-                  description: The resource requests and limits of a GM node's container. If you set this, it replaces all the defaults.
+                  description: The resource requests and limits of a GM node's container. If you name no CPU here, the request is 300m. If you name no memory, the request is 384Mi, and the limit 2Gi. An existing StatefulSet that lacks these gets only the memory request.
                   default:
                     requests: {cpu: 300m, memory: 384Mi}
                     limits: {memory: 2Gi}
@@ -344,9 +344,13 @@ spec:
                       enum: [member, agent]
                     readiness:
                       type: string
-                      description: "What a pod's readiness requires in addition to its own probes. none: nothing. member: that the pod is a member. A pod's annotation groupmembership.io/readiness overrides this."
+                      description: "What a pod's readiness requires in addition to its own probes. none: nothing, except that the pod has joined once if its Group names a Service, or with readyOnceJoined. member: that the pod is a member. A pod's annotation groupmembership.io/readiness overrides this."
                       default: none
                       enum: [none, member]
+                    # not a value of readiness, because the operator of 0.6.0 could not read such a cluster
+                    readyOnceJoined:
+                      type: boolean
+                      description: Whether all pods are ready only from their first join on, even if their Group names no Service. A pod's annotation groupmembership.io/readiness overrides this, and so does the value member in readiness.
                 scheduling:
                   type: object
                   description: Where the GM nodes run.

@@ -114,7 +114,7 @@ final class StepExecutor {
     }
 
     private static StatefulSet statefulSet(NodeManifests manifests, ClusterObserver.Snapshot snapshot, int replicas) {
-        StatefulSet set = manifests.statefulSet(replicas, snapshot.spreadRelaxed());
+        StatefulSet set = manifests.statefulSet(replicas, snapshot.spreadRelaxed(), snapshot.statefulSet());
         // Kubernetes refuses to change the PVCs of an existing StatefulSet
         snapshot.statefulSet()
                 .filter(manifests::pvcTemplateDiffers)

@@ -87,6 +87,7 @@ public record PodInfo(
      * @param runsWhileLeader whether its command runs only while it leads
      * @param checked whether its sidecar checks that command, and tells the nodes whether it is ready
      * @param label the value of the leader's label
+     * @param revisionId that of its {@link PodRevision}, if it runs only while it leads, with or without a trial
      * @param drainedForTrial whether it is drained because of a trial
      * @param startTimeout how long its command may take to become ready
      * @param handsOverIfUnready whether it should lose the lead if it stays unready
@@ -97,6 +98,7 @@ public record PodInfo(
             boolean checked,
             Optional<String> label,
             Optional<TrialInfo> trial,
+            String revisionId,
             boolean drainedForTrial,
             int priority,
             List<String> warnings,
@@ -106,7 +108,18 @@ public record PodInfo(
             String deletionCost) {
         /** Most pods share this instance, which saves memory. */
         public static final LeadInfo NONE = new LeadInfo(
-                false, false, Optional.empty(), Optional.empty(), false, 0, List.of(), Duration.ZERO, false, false, "");
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                false,
+                0,
+                List.of(),
+                Duration.ZERO,
+                false,
+                false,
+                "");
     }
 
     /**

@@ -116,6 +116,9 @@ public final class PodInfoReader {
                 MemberPod.isChecked(pod),
                 Optional.ofNullable(pod.getMetadata().getLabels()).map(labels -> labels.get(MemberPod.LEADER_LABEL)),
                 trial(pod, status),
+                runsWhileLeader
+                        ? PodRevision.of(pod).map(PodRevision::id).orElse("").intern()
+                        : "",
                 "true".equals(entry(annotations, PodTrial.HOLD_ANNOTATION)),
                 priority(entry(annotations, MemberPod.PRIORITY_ANNOTATION).strip()),
                 WhileLeaderOptions.warnings(pod).stream().map(String::intern).toList(),

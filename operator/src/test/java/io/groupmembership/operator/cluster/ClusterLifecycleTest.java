@@ -7,11 +7,14 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
@@ -37,6 +40,7 @@ import io.groupmembership.operator.event.EventWriter;
 import io.groupmembership.operator.kubernetes.ApiServerInMemory;
 import io.groupmembership.operator.kubernetes.OwnershipGuard;
 import io.groupmembership.operator.kubernetes.WatchedNamespaces;
+import io.groupmembership.operator.pod.PodInfo;
 import io.groupmembership.operator.pod.PodList;
 import io.groupmembership.operator.settings.DefaultImage;
 import java.io.IOException;
@@ -45,7 +49,9 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,10 +75,11 @@ class ClusterLifecycleTest {
     private final KubernetesClient kubernetes = server.client();
     private final FakeNodes nodes = new FakeNodes(NAMES);
     private final FakeStatefulSetController controller = new FakeStatefulSetController(kubernetes, NAMES, nodes);
+    private final List<PodInfo> members = new CopyOnWriteArrayList<>();
     private final NodeConnections connections = new NodeConnections(
             kubernetes,
             WatchedNamespaces.ALL,
-            new PodList(List.of()),
+            new PodList(members),
             new CertificateTimes(Duration.ofDays(90), Duration.ofMinutes(5), Duration.ofMinutes(10)),
             InstantSource.system(),
             new WriteGate(),
@@ -366,6 +373,98 @@ class ClusterLifecycleTest {
                         "restart demo-1", "restart demo-2", "move leadership from demo-0 to demo-1", "restart demo-0");
         assertThat(cluster().get().getStatus().image()).isEqualTo("node:2");
         assertThat(nodes.peerIds()).isEqualTo(peers);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        {}                                               | cpu=300m memory=384Mi | memory=2Gi
+        {'requests': {'cpu': '1'}}                       | cpu=1 memory=384Mi    | memory=2Gi
+        {'limits': {'cpu': '2'}}                         | memory=384Mi          | cpu=2 memory=2Gi
+        {'limits': {'memory': '4Gi'}}                    | cpu=300m              | memory=4Gi
+        {'requests': {'cpu': '0', 'memory': '3Gi'}}      | cpu=0 memory=3Gi      | ""
+        """)
+    void aResourceThatTheSpecDoesNotNameKeepsItsDefaults(String resources, String requests, String limits)
+            throws Exception {
+        create();
+        changeSpec("'resources': " + resources);
+        scale(1);
+
+        assertResources(requests, limits);
+    }
+
+    @Test
+    void aPartialChangeOfTheResourcesKeepsTheOtherDefaults() throws Exception {
+        form(3);
+
+        changeSpec("'resources': {'requests': {'cpu': '1'}}");
+        takeTurns(2);
+
+        assertResources("cpu=1 memory=384Mi", "memory=2Gi");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        {'requests': {'cpu': '1'}}    | cpu=1 memory=384Mi | ""
+        {'limits': {'memory': '4Gi'}} | ""                 | memory=4Gi
+        """)
+    void aStatefulSetOfAnEarlierOperatorGetsOnlyTheMemoryRequest(String resources, String requests, String limits)
+            throws Exception {
+        create();
+        changeSpec("'resources': " + resources);
+        scale(3);
+        statefulSet().edit(set -> {
+            node(set).setResources(cluster().get().getSpec().resources());
+            return set;
+        });
+        restartsOperator = true;
+
+        takeTurns(5);
+
+        assertResources(requests, limits);
+    }
+
+    private void assertResources(String requests, String limits) {
+        ResourceRequirements resources = node(statefulSet().get()).getResources();
+        assertThat(Stream.of(resources.getRequests(), resources.getLimits())
+                        .map(amounts -> amounts.entrySet().stream()
+                                .map(Object::toString)
+                                .sorted()
+                                .collect(Collectors.joining(" "))))
+                .containsExactly(requests, limits);
+    }
+
+    private Resource<StatefulSet> statefulSet() {
+        return kubernetes.apps().statefulSets().inNamespace("shop").withName("demo");
+    }
+
+    private static Container node(StatefulSet set) {
+        return set.getSpec().getTemplate().getSpec().getContainers().getFirst();
+    }
+
+    @Test
+    void accessControlIsTurnedOnOnlyOnceAllMembersHaveAToken() throws Exception {
+        create();
+        changeSpec("'security': {'access': 'open'}");
+        scale(3);
+        members.addAll(PodList.of("""
+                metadata:
+                  namespace: shop
+                  name: old
+                  uid: 6a0f7f0e-3c1d-4f0a-8a30-0d6f8f1b2c3d
+                  labels: {groupmembership.io/group: orders}
+                  annotations: {groupmembership.io/cluster: demo, groupmembership.io/injected: sidecar}
+                spec:
+                  initContainers: [{name: groupmembership, restartPolicy: Always, env: [{name: GM_CA, value: ca.crt}]}]
+                  containers: [{name: app}]
+                """).pods());
+
+        changeSpec("'security': {'access': 'kubernetes'}");
+        awaitReason("MembersLackToken");
+        assertThat(node(statefulSet().get()).getEnv()).contains(new EnvVar("GM_ACCESS", "open", null));
+
+        members.clear();
+        awaitReason("AllNodesReady");
+        assertThat(node(statefulSet().get()).getEnv()).contains(new EnvVar("GM_ACCESS", "kubernetes", null));
     }
 
     @Test

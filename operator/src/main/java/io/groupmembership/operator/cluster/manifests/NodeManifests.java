@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Service;
@@ -64,6 +65,8 @@ import org.jspecify.annotations.Nullable;
  * StatefulSet, determines the order in which nodes are added and removed.
  */
 public final class NodeManifests {
+    static final String CONTAINER = "node";
+
     private static final String DATA = "/data";
     private static final String STORAGE = "storage";
     private static final String CLUSTER_UID = ApiGroup.NAME + "/cluster-uid";
@@ -273,11 +276,14 @@ public final class NodeManifests {
     }
 
     StatefulSet statefulSet(int replicas) {
-        return statefulSet(replicas, false);
+        return statefulSet(replicas, false, Optional.empty());
     }
 
-    /** @param spreadRelaxed whether nodes may share a machine now: see {@link NodeTopologySpread} */
-    public StatefulSet statefulSet(int replicas, boolean spreadRelaxed) {
+    /**
+     * @param spreadRelaxed whether nodes may share a machine now: see {@link NodeTopologySpread}
+     * @param existing the StatefulSet as it is now: see {@link NodeResources}
+     */
+    public StatefulSet statefulSet(int replicas, boolean spreadRelaxed, Optional<StatefulSet> existing) {
         return new StatefulSetBuilder()
                 .withNewMetadataLike(meta(names.statefulSet()))
                 .addToAnnotations(GENERATION, generation())
@@ -293,7 +299,7 @@ public final class NodeManifests {
                 .withNewSelector()
                 .withMatchLabels(names.selector())
                 .endSelector()
-                .withTemplate(template(spreadRelaxed))
+                .withTemplate(template(spreadRelaxed, NodeResources.of(cluster.getSpec(), existing)))
                 .withVolumeClaimTemplates(pvcTemplate())
                 .endSpec()
                 .build();
@@ -356,7 +362,7 @@ public final class NodeManifests {
                 .build();
     }
 
-    private PodTemplateSpec template(boolean spreadRelaxed) {
+    private PodTemplateSpec template(boolean spreadRelaxed, ResourceRequirements resources) {
         GroupMembershipClusterSpec spec = cluster.getSpec();
         Scheduling scheduling = spec.schedulingOrDefault();
         NodeProbes probes = new NodeProbes(spec.env(), security.scheme());
@@ -379,7 +385,7 @@ public final class NodeManifests {
                 .withImagePullSecrets(defaultImage.secrets(spec.imagePullSecrets()))
                 .withSecurityContext(securityContext())
                 .addNewContainer()
-                .withName("node")
+                .withName(CONTAINER)
                 .withImage(image)
                 .withImagePullPolicy(defaultImage
                         .policy(spec.image(), spec.imagePullPolicyOrDefault())
@@ -410,8 +416,8 @@ public final class NodeManifests {
                 .addToEnv(HeartbeatSecret.setting())
                 .addAllToEnv(security.settings())
                 .addAllToEnv(probes.settings())
-                .addAllToEnv(NodeJavaOptions.addTo(spec.env(), spec.resourcesOrDefault()))
-                .withResources(spec.resourcesOrDefault())
+                .addAllToEnv(NodeJavaOptions.addTo(spec.env(), resources))
+                .withResources(resources)
                 .withStartupProbe(probes.of("/q/health/live", 1, 300))
                 .withLivenessProbe(probes.of("/q/health/live", 10, 6))
                 .withReadinessProbe(probes.of("/q/health/ready", 2, 2))

@@ -22,6 +22,8 @@ import java.util.Optional;
 /** The settings and volumes with which a node identifies itself and authenticates its callers. */
 final class NodeSecurity {
     private static final String TLS = "/tls";
+    private static final String ACCESS = "GM_ACCESS";
+    private static final String OPEN = "open";
 
     /** Where every pod normally has its service account's files. Here they are mounted explicitly. */
     private static final String KUBERNETES = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -45,10 +47,11 @@ final class NodeSecurity {
         return !applied.open();
     }
 
+    /** Operators up to 0.6.0 set nothing for open access. */
     static boolean usesKubernetesAuth(PodSpec pod) {
         return pod.getContainers().stream()
                 .flatMap(container -> container.getEnv().stream())
-                .anyMatch(variable -> variable.getName().equals("GM_ACCESS"));
+                .anyMatch(variable -> variable.getName().equals(ACCESS) && !OPEN.equals(variable.getValue()));
     }
 
     /** The Secret with the certificate, if the pod mounts it whole. */
@@ -67,8 +70,8 @@ final class NodeSecurity {
     List<EnvVar> settings() {
         List<EnvVar> settings = new ArrayList<>();
         settings.add(security.usesTls() ? setting("GM_TLS_DIR", TLS) : setting("GM_INSECURE", "true"));
+        settings.add(setting(ACCESS, usesKubernetesAuth() ? "kubernetes" : OPEN));
         if (usesKubernetesAuth()) {
-            settings.add(setting("GM_ACCESS", "kubernetes"));
             settings.add(setting("GM_KUBERNETES_URL", "https://kubernetes.default.svc"));
             settings.add(setting("GM_KUBERNETES_CREDENTIALS", KUBERNETES));
             settings.add(setting("GM_ALLOWED_NAMESPACES", allowedNamespaces()));

@@ -27,6 +27,10 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                 .isPresent();
     }
 
+    boolean leadsWithoutTrial(RevisionStatus revision) {
+        return leads && trial().isEmpty() && pod.lead().revisionId().equals(revision.id());
+    }
+
     boolean isNamedBy(RevisionStatus revision) {
         return revision.pod() != null && revision.pod().uid().equals(pod.uid().toString());
     }
@@ -54,6 +58,7 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                 && answers
                 && pod.run().isPresent()
                 && member.filter(one -> one.run() == 0 || MemberRun.isCurrent(one, pod))
+                        .filter(one -> leads || !one.isUnfit())
                         .filter(one -> pod.lead().drainedForTrial()
                                 || !(one.isDrained() || pod.status().drained()))
                         .isPresent();

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A revision has passed once one of its pods is ready, which its sidecar allows after it has led and worked for a
- *       time.
+ *       time. It has also passed if one of its pods leads without a trial, as a webhook of 0.6.0 allowed by default.
  *   <li>One pod at a time is on trial: the leader if it is untried, or else the newest untried one.
  *   <li>A trial fails if the container ends, the pod gives up the lead, or its time is up. If that happens quickly, the
  *       revision has three attempts. An end that the program has not caused does not count.
@@ -158,11 +158,12 @@ public record RevisionStateMachine(
     }
 
     private boolean hasPassed(RevisionStatus revision) {
-        return pods.stream()
-                .filter(candidate -> candidate.belongsTo(revision))
-                .map(candidate -> candidate.trial().orElseThrow())
-                .anyMatch(trial -> trial.state().equals("passed")
-                        || (trial.isReady() && trial.terms().isPresent()));
+        return pods.stream().anyMatch(candidate -> candidate.leadsWithoutTrial(revision))
+                || pods.stream()
+                        .filter(candidate -> candidate.belongsTo(revision))
+                        .map(candidate -> candidate.trial().orElseThrow())
+                        .anyMatch(trial -> trial.state().equals("passed")
+                                || (trial.isReady() && trial.terms().isPresent()));
     }
 
     private RevisionStatus advance(RevisionStatus revision) {

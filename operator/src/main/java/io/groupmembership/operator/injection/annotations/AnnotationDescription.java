@@ -30,7 +30,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "readiness",
                     "`none`, `joined` or `member`",
-                    "With `joined`, the pod is ready only from its first join on. With `member`, it is ready only while it is a member. Default: the cluster's `spec.sidecar.readiness`."),
+                    "With `joined`, the pod is ready only from its first join on. With `member`, it is ready only while it is a member. Default: `member` if the cluster's `spec.sidecar.readiness` says so; otherwise `joined` if the Group names a Service, or the cluster has `spec.sidecar.readyOnceJoined`; otherwise `none`."),
             new AnnotationDescription(
                     "wait-for-sidecar",
                     "`\"false\"`",
@@ -65,7 +65,7 @@ record AnnotationDescription(String name, String value, String meaning) {
             new AnnotationDescription(
                     "trial",
                     "`\"true\"`, `\"false\"` or `wait`",
-                    "Whether a new revision must pass a [trial](../trials.md) as the leader, or [waits](../trials.md#previews-and-canaries) until the old one is gone."),
+                    "Whether a new revision must pass a [trial](../trials.md) as the leader, or [waits](../trials.md#previews-and-canaries) until the old one is gone. Default: `\"true\"`, but `wait` for Argo Rollouts."),
             new AnnotationDescription(
                     "trial-time", "a duration", "How long its command must run and be ready. Default: `10s`."),
             new AnnotationDescription("trial-limit", "a duration", "How long it may lead until it has done so."),

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.groupmembership.crds.Conditions;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupMembershipClusterStatus;
+import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.crds.Heartbeat;
 import io.groupmembership.crds.SidecarTemplate;
 import io.groupmembership.crds.SidecarTemplate.Startup;
@@ -136,7 +137,8 @@ public sealed interface InjectionDecision {
             InjectionSettings settings)
             throws AdmissionDeniedException {
         PodNamespace namespace = known.namespace();
-        Heartbeat heartbeat = known.groups().apply(group).spec().heartbeatIn(cluster.getSpec());
+        GroupSpec groupSpec = known.groups().apply(group).spec();
+        Heartbeat heartbeat = groupSpec.heartbeatIn(cluster.getSpec());
         SidecarTemplate template = cluster.getSpec().sidecarOrDefault();
         ClusterKey key = ClusterKey.of(cluster);
         String image = template.image() == null ? settings.sidecarImage().name() : template.image();
@@ -172,7 +174,7 @@ public sealed interface InjectionDecision {
                 SidecarUser.of(pod),
                 !SidecarUser.isOnOpenShift(pod),
                 sidecarWait(pod, namespace, options, resources),
-                options.readiness().orElse(PodReadiness.defaultOf(template)),
+                options.readiness().orElse(PodReadiness.defaultOf(template, groupSpec)),
                 ports,
                 nodesAlias(pod, key, known),
                 options.applicationPort(),
@@ -190,11 +192,11 @@ public sealed interface InjectionDecision {
                                                 stopTimeWarning)
                                         .flatMap(Optional::stream),
                                 options.whileLeader().stream()
-                                        .flatMap(run -> WhileLeaderOptions.warnings(
-                                                pod,
-                                                run.trial().isPresent(),
-                                                !run.hooks().declared().isEmpty())
-                                                .stream()))
+                                        .flatMap(run ->
+                                                WhileLeaderOptions.warnings(
+                                                        pod,
+                                                        !run.hooks().declared().isEmpty())
+                                                        .stream()))
                         .toList());
     }
 

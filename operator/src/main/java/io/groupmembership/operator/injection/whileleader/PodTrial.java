@@ -71,12 +71,11 @@ public record PodTrial(Duration time, Duration timeout) {
         return new PodTrial(time, timeout);
     }
 
-    /** @param byDefault whether the pod has a trial unless its annotation says otherwise */
-    static boolean isEnabled(Pod pod, boolean byDefault) {
+    static boolean isEnabled(Pod pod) {
         return PodRevision.of(pod).isPresent()
                 && !isPreviewByDefault(pod)
                 && MemberPod.annotations(pod)
-                        .getOrDefault(SWITCH_ANNOTATION, String.valueOf(byDefault))
+                        .getOrDefault(SWITCH_ANNOTATION, "true")
                         .equals("true");
     }
 
@@ -121,18 +120,6 @@ public record PodTrial(Duration time, Duration timeout) {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    /** Returns a warning if the pod could have a trial, but has none, and its author has not opted out. */
-    static Optional<String> warning(Pod pod, boolean hasTrial) {
-        return hasTrial
-                        || PodRevision.of(pod).isEmpty()
-                        || isPreviewByDefault(pod)
-                        || MemberPod.annotations(pod).containsKey(SWITCH_ANNOTATION)
-                ? Optional.empty()
-                : Optional.of(
-                        "a broken release can replace this one, because standbys are ready without having run: set the annotation "
-                                + SWITCH_ANNOTATION + " to \"true\", or to \"false\" to accept that");
     }
 
     SequencedMap<String, String> settings() {

@@ -114,11 +114,6 @@ public record ProbeRewrite(
         return new ProbeRewrite(List.copyOf(declared), rewritten, atStart);
     }
 
-    static boolean hasMemberProbes(Pod pod) {
-        return MemberPod.members(pod).stream()
-                .anyMatch(container -> !probes(container).isEmpty());
-    }
-
     private static SequencedMap<String, Probe> probes(Container container) {
         SequencedMap<String, Probe> probes = new LinkedHashMap<>();
         Optional.ofNullable(container.getStartupProbe()).ifPresent(probe -> probes.put("startup", probe));

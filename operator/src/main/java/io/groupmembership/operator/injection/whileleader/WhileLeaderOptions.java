@@ -76,12 +76,9 @@ public record WhileLeaderOptions(
         settings.putAll(check.settings());
         settings.putAll(ProbeRewrite.settings(MemberPod.PROBES_VARIABLE, probes.declared()));
         settings.putAll(ProbeRewrite.settings(MemberPod.HOOKS_VARIABLE, hooks.declared()));
-        // earlier releases refused these pods, so no pod changes its behaviour by an upgrade
-        boolean hasTrialByDefault =
-                ProbeRewrite.hasMemberProbes(pod) || annotations.containsKey(MemberPod.COMMAND_ANNOTATION);
         PodTrial terms = PodTrial.read(
                 pod, probes.maxInitialDelay(), probes.startTime().plus(CheckAnnotations.startTime(annotations)));
-        Optional<PodTrial> trial = Optional.of(terms).filter(_ -> PodTrial.isEnabled(pod, hasTrialByDefault));
+        Optional<PodTrial> trial = Optional.of(terms).filter(_ -> PodTrial.isEnabled(pod));
         trial.ifPresent(one -> settings.putAll(one.settings()));
         Map<String, String> added = new TreeMap<>();
         if (PodTrial.isPreviewByDefault(pod) || PodTrial.WAIT.equals(annotations.get(PodTrial.SWITCH_ANNOTATION))) {
@@ -129,15 +126,12 @@ public record WhileLeaderOptions(
 
     /** What may surprise the owner of an injected pod. */
     public static List<String> warnings(Pod pod) {
-        return MemberPod.runsWhileLeader(pod)
-                ? warnings(pod, PodTrial.of(pod).isPresent(), MemberPod.hasHook(pod))
-                : List.of();
+        return MemberPod.runsWhileLeader(pod) ? warnings(pod, MemberPod.hasHook(pod)) : List.of();
     }
 
-    public static List<String> warnings(Pod pod, boolean hasTrial, boolean forwardsHooks) {
+    public static List<String> warnings(Pod pod, boolean forwardsHooks) {
         return Stream.of(
                         StopAnnotations.warning(pod),
-                        PodTrial.warning(pod, hasTrial),
                         pvcWarning(pod),
                         postStartWarning(pod),
                         preStopWarning(pod).filter(_ -> !forwardsHooks))

@@ -69,11 +69,25 @@ class NodeSecurityTest {
 
         assertThat(settings(pod))
                 .containsEntry("GM_INSECURE", "true")
-                .doesNotContainKeys("GM_TLS_DIR", "GM_ACCESS", "GM_ALLOWED_NAMESPACES");
+                .containsEntry("GM_ACCESS", "open")
+                .doesNotContainKeys("GM_TLS_DIR", "GM_ALLOWED_NAMESPACES");
         assertThat(pod.getVolumes())
                 .extracting(Volume::getName)
                 .contains("kubernetes")
                 .doesNotContain("tls");
+    }
+
+    @Test
+    void theAccessOfAPodIsReadFromTheValueAndIsOpenWithoutOne() {
+        PodSpec open = pod(new ClusterSpecBuilder().security(new Security(null, Security.Access.OPEN, null, null)));
+        assertThat(settings(open)).containsEntry("GM_ACCESS", "open").containsKey("GM_TLS_DIR");
+        assertThat(NodeSecurity.usesKubernetesAuth(open)).isFalse();
+        assertThat(NodeSecurity.usesKubernetesAuth(pod(new ClusterSpecBuilder())))
+                .isTrue();
+
+        // as the operator of 0.6.0 has left it
+        open.getContainers().getFirst().getEnv().removeIf(one -> one.getName().equals("GM_ACCESS"));
+        assertThat(NodeSecurity.usesKubernetesAuth(open)).isFalse();
     }
 
     @Test

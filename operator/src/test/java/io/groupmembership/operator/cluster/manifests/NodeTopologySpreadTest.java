@@ -22,7 +22,7 @@ class NodeTopologySpreadTest {
             false);
 
     private Optional<StatefulSet> statefulSet(boolean relaxed) {
-        return Optional.of(manifests.statefulSet(3, relaxed));
+        return Optional.of(manifests.statefulSet(3, relaxed, Optional.empty()));
     }
 
     private static ObservationBuilder running() {
@@ -35,12 +35,8 @@ class NodeTopologySpreadTest {
 
     @Test
     void noMachineMayHaveTwoNodesWhileAnotherOneHasNone() {
-        List<TopologySpreadConstraint> constraints = manifests
-                .statefulSet(3, false)
-                .getSpec()
-                .getTemplate()
-                .getSpec()
-                .getTopologySpreadConstraints();
+        List<TopologySpreadConstraint> constraints =
+                manifests.statefulSet(3).getSpec().getTemplate().getSpec().getTopologySpreadConstraints();
 
         assertThat(constraints)
                 .filteredOn(constraint -> constraint.getWhenUnsatisfiable().equals("DoNotSchedule"))

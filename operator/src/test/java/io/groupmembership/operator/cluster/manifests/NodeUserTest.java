@@ -30,7 +30,7 @@ class NodeUserTest {
     private static PodSecurityContext context(boolean userChosen) {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("shop", "demo", GroupMembershipClusterSpec.EMPTY);
         return new NodeManifests(cluster, new DefaultImage("node:1"), userChosen)
-                .statefulSet(3, false)
+                .statefulSet(3)
                 .getSpec()
                 .getTemplate()
                 .getSpec()

@@ -72,8 +72,8 @@ class OutdatedPodDetectorTest {
 
     private static StatefulSet wanted(String image, boolean relaxed) {
         GroupMembershipCluster cluster = GroupMembershipCluster.of("default", "demo", GroupMembershipClusterSpec.EMPTY);
-        return new StatefulSetBuilder(
-                        new NodeManifests(cluster, new DefaultImage(image), false).statefulSet(3, relaxed))
+        return new StatefulSetBuilder(new NodeManifests(cluster, new DefaultImage(image), false)
+                        .statefulSet(3, relaxed, Optional.empty()))
                 .editMetadata()
                 .withGeneration(1L)
                 .endMetadata()

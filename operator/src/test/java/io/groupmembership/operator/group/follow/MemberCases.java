@@ -33,6 +33,7 @@ public final class MemberCases {
                 checked,
                 Optional.empty(),
                 Optional.empty(),
+                "",
                 false,
                 0,
                 List.of(),

@@ -84,7 +84,18 @@ class WorkloadProblemTest {
                 null,
                 null));
         var lead = new PodInfo.LeadInfo(
-                true, true, Optional.empty(), Optional.of(trial), false, 0, List.of(), Duration.ZERO, false, false, "");
+                true,
+                true,
+                Optional.empty(),
+                Optional.of(trial),
+                "",
+                false,
+                0,
+                List.of(),
+                Duration.ZERO,
+                false,
+                false,
+                "");
 
         assertThat(problems(MemberPodSummaryTest.pod(1, false, false, new ContainerState.Running(), lead)))
                 .containsExactly("Healthy OnTrial");

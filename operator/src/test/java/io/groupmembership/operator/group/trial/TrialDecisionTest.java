@@ -149,6 +149,49 @@ class TrialDecisionTest extends TrialSimulation {
     }
 
     @Test
+    void aRevisionThatLeadsWithoutATrialHasPassed() {
+        add("a1").hasTrial = false;
+        add("a2");
+
+        assertThat(at(0)).isEmpty();
+        assertThat(at(10)).isEmpty();
+        assertThat(add("a2").state()).isEqualTo("passed");
+        assertThat(held()).isEmpty();
+
+        pods.remove("a1");
+        lead("a2");
+        add("a3");
+        assertThat(at(20)).isEmpty();
+        assertThat(add("a3").state()).isEqualTo("passed");
+    }
+
+    @Test
+    void aStandbyWithoutATrialProvesNothingAboutItsRevision() {
+        add("a1").hasTrial = false;
+        add("b1").hasTrial = false;
+        add("b2");
+
+        assertThat(at(0)).isEqualTo("b2");
+        assertThat(add("b2").state()).isEmpty();
+    }
+
+    @Test
+    void noLeaderIsDrainedForAStandbyThatIsNotFit() {
+        passed("a1");
+        add("b1").isFit = false;
+        assertThat(at(0)).isEmpty();
+        assertThat(at(100)).isEmpty();
+        assertThat(held()).isEmpty();
+
+        add("b1").isFit = true;
+        assertThat(at(101)).isEqualTo("b1");
+
+        add("b1").isFit = false;
+        assertThat(at(110)).isEmpty();
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
     void aHigherPriorityDoesNotPreemptALongTrial() {
         add("a1").priority = 5;
         b1IsOnTrial();

@@ -38,6 +38,7 @@ class TrialSimulation {
         int sidecarRestarts;
         boolean isPreview;
         boolean works = true;
+        boolean isFit = true;
         boolean handsOver;
         boolean hasHook;
         long token = 1;
@@ -152,6 +153,7 @@ class TrialSimulation {
                         true,
                         Optional.empty(),
                         Optional.of(trial).filter(_ -> model.hasTrial),
+                        trial.revision().id(),
                         model.isHeld(),
                         model.priority,
                         List.of(),
@@ -167,7 +169,7 @@ class TrialSimulation {
                         Optional.of(uid),
                         0,
                         "",
-                        new MirroredMember.LeadStatus(model.isHeld(), model.works, model.token, true))),
+                        new MirroredMember.LeadStatus(model.isHeld(), model.works, model.token, true, model.isFit))),
                 leader.equals(model.name),
                 model.answers);
     }

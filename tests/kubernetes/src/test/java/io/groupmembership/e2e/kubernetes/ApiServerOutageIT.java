@@ -52,7 +52,7 @@ class ApiServerOutageIT {
               template:
                 metadata:
                   labels: {app: workers, groupmembership.io/group: workers}
-                  annotations: {groupmembership.io/run: while-leader}
+                  annotations: {groupmembership.io/run: while-leader, groupmembership.io/trial: "false"}
                 spec:
                   volumes: [{name: data, hostPath: {path: %s, type: DirectoryOrCreate}}]
                   containers:

@@ -79,8 +79,8 @@ final class ComparedWorkloads {
                     isSingleton ? 2 : replicas,
                     name.equals(PLAIN) ? "" : "groupmembership.io/group: " + name,
                     switch (name) {
-                        case JOINED -> "groupmembership.io/readiness: joined";
-                        case SINGLETON -> "groupmembership.io/readiness: joined, groupmembership.io/run: while-leader";
+                        case LABELLED -> "groupmembership.io/readiness: none";
+                        case SINGLETON -> "groupmembership.io/run: while-leader, groupmembership.io/trial: 'false'";
                         default -> "";
                     },
                     isSingleton ? server + logger : server,

@@ -89,8 +89,11 @@ class GroupStatusIT {
                               exit 3
                           readinessProbe: {periodSeconds: 2, timeoutSeconds: 20, failureThreshold: 1, exec: {command: [test, '!', -e, /dev/shm/unready]}}
                 """);
-        team.apply(Manifests.deployment("job", "jobs", 2)
-                .replace("group: jobs}}", "group: jobs}, annotations: {groupmembership.io/run: while-leader}}"));
+        team.apply(
+                Manifests.deployment("job", "jobs", 2)
+                        .replace(
+                                "group: jobs}}",
+                                "group: jobs}, annotations: {groupmembership.io/run: while-leader, groupmembership.io/trial: 'false'}}"));
         team.apply(Manifests.deployment("typo", "typo", 1)
                 .replace("APPLICATION_IMAGE", "local/none:1")
                 .replace("IfNotPresent", "Never"));

@@ -54,7 +54,9 @@ class LabelsIT {
                         1,
                         "allowedNamespaces: {from: Selector, selector: {matchLabels: {labels-test: 'yes'}}}"))
                 .apply(Manifests.groupWithService("web"))
-                .apply(Manifests.servers("web", "web", 2))
+                // a readiness probe that waits for the join could time out while the cluster forms, which is a Warning
+                .apply(Manifests.servers("web", "web", 2)
+                        .replace("group: web}}", "group: web}, annotations: {groupmembership.io/readiness: none}}"))
                 .apply(Manifests.plainServer("late"))
                 .apply(Manifests.plainPod("portless"))
                 .apply(Manifests.plainServer("deaf").replace("-p 8080", "-p 8081"))

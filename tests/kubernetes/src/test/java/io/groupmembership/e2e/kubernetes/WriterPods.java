@@ -31,6 +31,7 @@ final class WriterPods {
                   labels: {app: writers, groupmembership.io/group: writers}
                   annotations:
                     groupmembership.io/run: while-leader
+                    groupmembership.io/trial: "false"
                     groupmembership.io/check: http://127.0.0.1:8080/pids
                 spec:
                   securityContext: {fsGroup: 1000}

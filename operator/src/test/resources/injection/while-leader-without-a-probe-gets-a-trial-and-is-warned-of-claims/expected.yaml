@@ -5,6 +5,9 @@
   path: /metadata/annotations/groupmembership.io~1run
   value: while-leader
 - op: add
+  path: /metadata/annotations/groupmembership.io~1trial-limit
+  value: 70s
+- op: add
   path: /metadata/ownerReferences
   value:
   - apiVersion: apps/v1
@@ -47,6 +50,21 @@
     name: GM_LAUNCHERS
     value: "1"
 - op: add
+  path: /spec/initContainers/0/env/17
+  value:
+    name: GM_TRIAL
+    value: 10s
+- op: add
+  path: /spec/initContainers/0/env/18
+  value:
+    name: GM_TRIAL_FILE
+    value: /var/run/groupmembership-trial/state
+- op: add
+  path: /spec/initContainers/0/env/19
+  value:
+    name: GM_STOP_GRACE
+    value: 30s
+- op: add
   path: /spec/initContainers/0/lifecycle/postStart/exec/command/1
   value: --install
 - op: add
@@ -58,6 +76,21 @@
     mountPath: /.groupmembership
     name: groupmembership-launcher
     readOnly: false
+- op: add
+  path: /spec/initContainers/0/volumeMounts/2
+  value:
+    mountPath: /var/run/groupmembership-trial
+    name: groupmembership-trial
+    readOnly: true
+- op: add
+  path: /spec/initContainers/0/readinessProbe
+  value:
+    failureThreshold: 5
+    httpGet:
+      path: /healthz?trial=passed
+      port: 7118
+    periodSeconds: 2
+    timeoutSeconds: 2
 - op: add
   path: /spec/volumes/0
   value:
@@ -71,4 +104,14 @@
       medium: Memory
       sizeLimit: 1Mi
     name: groupmembership-launcher
+- op: add
+  path: /spec/volumes/3
+  value:
+    downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: "metadata.annotations['groupmembership.io/trial-state']"
+        path: state
+    name: groupmembership-trial
 

@@ -1,0 +1,1 @@
+leaderService: payments-leader

@@ -1,0 +1,4 @@
+- op: add
+  path: /metadata/annotations/groupmembership.io~1readiness
+  value: none
+
