@@ -166,10 +166,7 @@ final class ChangeExecutor {
         FormRequest request = new FormRequest(
                 node.peerId(),
                 leader.clusterId(),
-                Optional.ofNullable(leader.clusterName())
-                        .orElseThrow(() -> new CliFailure(
-                                ExitCode.ERROR,
-                                leader.nodeId() + " does not report the cluster's name: is it an older version?")),
+                Objects.requireNonNull(leader.clusterName()),
                 leader.recoveryEpoch(),
                 false,
                 1);

@@ -16,6 +16,7 @@ import io.groupmembership.protocol.api.ConfigurationRequest;
 import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.PeerId;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -133,7 +134,7 @@ final class ChangePlan {
                                 + observed.candidateAt() + ": if the old volume is lost, use gm nodes replace " + nodeId
                                 + "; if its address has changed, remove it, then add it");
             }
-            if (!current.equals(there.get().self()) && there.get().self() != null) {
+            if (!current.equals(there.get().self())) {
                 return new Refuse(
                         ExitCode.CONFLICT,
                         nodeId + " is in the cluster at " + current.address() + ", but now runs at "
@@ -176,14 +177,11 @@ final class ChangePlan {
                             + observed.leader().clusterId() + ", recovery epoch "
                             + observed.leader().recoveryEpoch() + ": start it with an empty volume");
         }
-        if (node.self() == null) {
-            return new Refuse(ExitCode.ERROR, nodeId + " does not report its addresses: is it an older version?");
-        }
         return next.with(node);
     }
 
     private static RaftState.Peer addresses(RaftState node) {
-        return Optional.ofNullable(node.self()).orElseThrow();
+        return Objects.requireNonNull(node.self());
     }
 
     // ---- remove

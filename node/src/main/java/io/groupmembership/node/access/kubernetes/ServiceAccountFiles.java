@@ -24,7 +24,7 @@ record ServiceAccountFiles(String token, String ca) {
                 Files.readString(directory.resolve("token")).strip(), Files.readString(directory.resolve("ca.crt")));
     }
 
-    /** The pod's namespace; empty if the directory does not have that file, as with older operators. */
+    /** The pod's namespace; empty if the directory does not have that file, as outside Kubernetes. */
     static String namespace(Path directory) {
         try {
             return Files.readString(directory.resolve("namespace")).strip();

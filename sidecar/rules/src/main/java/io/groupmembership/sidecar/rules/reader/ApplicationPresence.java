@@ -28,7 +28,7 @@ public final class ApplicationPresence extends AgentContextSupport {
     private final Supplier<Optional<Long>> watchedIncarnation;
     private final Runnable joinAsNewInstance;
     private final Runnable repeatJoin;
-    private int launchers;
+    private final int launchers;
     private long presentUntilNanos;
     private long nextCheckNanos;
     private boolean needsCheck;
@@ -115,8 +115,6 @@ public final class ApplicationPresence extends AgentContextSupport {
         if (!settings.isSidecar() || watchedIncarnation.get().isEmpty()) {
             return;
         }
-        // an older operator does not say how many there are
-        launchers = launchers == 0 && readers.countCurrent(true) > 0 ? 1 : launchers;
         boolean isConnected = readers.countCurrent(launchers > 0) >= Math.max(1, launchers);
         if (isConnected) {
             needsCheck = false;
