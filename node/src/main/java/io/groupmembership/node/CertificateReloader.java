@@ -36,7 +36,8 @@ class CertificateReloader {
                     _ -> vertx.executeBlocking(() -> {
                         tls.refresh();
                         dropped.check().ifPresent(isUntrusted -> {
- LOG.info("ca.crt has changed, so connections with a certificate that is no longer trusted are closed");
+                            LOG.info(
+                                    "ca.crt has changed, so connections with a certificate that is no longer trusted are closed");
                             ConnectionLimiter.closeIf(vertx, isUntrusted);
                             RaftConnections.closeIf(isUntrusted);
                         });

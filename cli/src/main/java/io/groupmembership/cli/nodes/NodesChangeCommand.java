@@ -1,9 +1,9 @@
 package io.groupmembership.cli.nodes;
 
-import io.groupmembership.cli.http.TlsOptions;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.http.TlsOptions;
 import io.groupmembership.cli.local.LocalNodesEditor;
 import io.groupmembership.cli.show.DurationText;
 import io.groupmembership.cli.show.Json;

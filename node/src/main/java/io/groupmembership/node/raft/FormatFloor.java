@@ -107,7 +107,8 @@ final class FormatFloor {
         if (level.includes(FormatLevel.LEVEL_9)) {
             return CompletableFuture.completedFuture(new FloorDecision.Serve());
         }
-        return replica.awaitFormatSupport(FormatGate.QUERY_TIMEOUT).thenApply(answers -> FloorDecision.of(level, answers));
+        return replica.awaitFormatSupport(FormatGate.QUERY_TIMEOUT)
+                .thenApply(answers -> FloorDecision.of(level, answers));
     }
 
     /** Completes with whether the floor is open. */

@@ -91,23 +91,22 @@ final class InitialFormatLevel {
      * Raises the level to the highest common one. Completes with false if a node has not reported yet what it allows.
      */
     private CompletableFuture<Boolean> raise(int maxLevel) {
-        return replica.awaitFormatSupport(FormatGate.QUERY_TIMEOUT)
-                .thenCompose(answers -> {
-                    int common = maxLevel;
-                    for (Optional<FormatSupport> answer : answers.values()) {
-                        Optional<FormatSupport> support = answer.filter(one -> !one.addsPeer());
-                        if (support.isEmpty()) {
-                            return CompletableFuture.completedFuture(false);
-                        }
-                        common = Math.min(common, support.get().highestAllowed());
-                    }
-                    FormatLevel level = FormatLevel.ofNumber(common);
-                    return replica.read(MembershipState::level).includes(level)
-                            ? CompletableFuture.completedFuture(true)
-                            : replica.submit(new CommandRequest(Optional.empty(), level.raisingCommand()))
-                                    .thenCompose(_ -> replica.barrier())
-                                    .thenApply(_ -> true);
-                });
+        return replica.awaitFormatSupport(FormatGate.QUERY_TIMEOUT).thenCompose(answers -> {
+            int common = maxLevel;
+            for (Optional<FormatSupport> answer : answers.values()) {
+                Optional<FormatSupport> support = answer.filter(one -> !one.addsPeer());
+                if (support.isEmpty()) {
+                    return CompletableFuture.completedFuture(false);
+                }
+                common = Math.min(common, support.get().highestAllowed());
+            }
+            FormatLevel level = FormatLevel.ofNumber(common);
+            return replica.read(MembershipState::level).includes(level)
+                    ? CompletableFuture.completedFuture(true)
+                    : replica.submit(new CommandRequest(Optional.empty(), level.raisingCommand()))
+                            .thenCompose(_ -> replica.barrier())
+                            .thenApply(_ -> true);
+        });
     }
 
     private OptionalInt readMarker() {

@@ -65,8 +65,7 @@ public final class LeadershipTransfer {
         String nodeId = nodeIds.get(ThreadLocalRandom.current().nextInt(nodeIds.size()));
         Optional<RaftPeerId> target = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
-                .filter(peer ->
-                        RaftPeers.nodeId(peer).equals(nodeId))
+                .filter(peer -> RaftPeers.nodeId(peer).equals(nodeId))
                 .findFirst();
         try {
             if (target.isPresent()) {

@@ -1,6 +1,5 @@
 package io.groupmembership.protocol.cluster;
 
-
 /**
  * Derives the numbers of a restored cluster from the time of its restore, so that a later restore has larger ones. Two
  * clusters from one backup know nothing else of each other.

@@ -91,18 +91,14 @@ public class NodesResource {
                 || peers.stream().anyMatch(peer -> PeerId.nodeId(peer.peerId()).equals(node.nodeId()));
     }
 
-    private static Nodes nodes(
-            Committed committed, RaftStatus status, Map<String, Optional<FormatSupport>> answers) {
+    private static Nodes nodes(Committed committed, RaftStatus status, Map<String, Optional<FormatSupport>> answers) {
         return new Nodes(
                 status.leaderNodeId().orElse(null),
                 status.state().term(),
                 committed.nodes().stream()
                         .filter(node -> isShown(node, status))
                         .sorted(Comparator.comparing(NodeRecord::nodeId))
-                        .map(node -> node(
-                                node,
-                                status,
-                                answers.getOrDefault(node.nodeId(), Optional.empty())))
+                        .map(node -> node(node, status, answers.getOrDefault(node.nodeId(), Optional.empty())))
                         .toList(),
                 committed.level().number());
     }

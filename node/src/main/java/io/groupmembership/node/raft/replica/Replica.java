@@ -1,6 +1,5 @@
 package io.groupmembership.node.raft.replica;
 
-import java.util.stream.Collectors;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.FormatSupport;
 import io.groupmembership.membership.Result;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The replicated state, as the rest of the node uses it: reads this node's copy, and proposes changes. */
 public interface Replica {
@@ -52,7 +52,8 @@ public interface Replica {
         Map<String, CompletableFuture<Optional<FormatSupport>>> answers = queryFormatSupport(timeout);
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                 .thenApply(_ -> answers.entrySet().stream()
-                        .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().join())));
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, answer -> answer.getValue().join())));
     }
 
     /** Registers a listener before the node starts. */
