@@ -173,7 +173,7 @@ class TlsPortsTest {
 
             TestCertificates.write(TlsNode.FILES, TestCertificates.node(two), two);
 
-            assertThat(CompletableFuture.runAsync(
+            assertThat(CompletableFuture.supplyAsync(
                             () -> catchThrowable(() -> socket.getInputStream().readAllBytes())))
                     .succeedsWithin(TIMEOUT.multipliedBy(2));
         }
