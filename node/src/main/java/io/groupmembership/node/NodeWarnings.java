@@ -5,9 +5,11 @@ import io.groupmembership.node.access.AccessControl;
 import io.groupmembership.node.access.PodSource;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.ReloadingSecrets;
+import io.groupmembership.node.identity.SecretsFile;
 import io.groupmembership.node.tls.NodeTls;
 import jakarta.inject.Provider;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -21,6 +23,7 @@ final class NodeWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(NodeWarnings.class);
 
     private final List<String> ofSettings;
+    private final UUID clusterId;
     private final NodeTls tls;
     private final ReloadingSecrets secrets;
     private final Provider<AccessControl> access;
@@ -36,12 +39,14 @@ final class NodeWarnings {
         this.ofSettings = Stream.concat(
                         SettingWarnings.ofHost(identity.self().host()).stream(), SettingWarnings.of(settings).stream())
                 .toList();
+        this.clusterId = identity.clusterId();
         this.tls = tls;
         this.secrets = secrets;
         this.access = access;
         this.pods = pods;
         ofSettings.forEach(LOG::warn);
         tls.warnings().forEach(LOG::warn);
+        SecretsFile.warning(secrets.get(), clusterId).ifPresent(LOG::warn);
     }
 
     /** Does not block. */
@@ -51,6 +56,7 @@ final class NodeWarnings {
                         access.get().authority().map(AccessAuthority::warnings).orElse(List.of()).stream(),
                         pods.get().warning().stream(),
                         secrets.warning().stream(),
+                        SecretsFile.warning(secrets.get(), clusterId).stream(),
                         ofSettings.stream())
                 .flatMap(Function.identity())
                 .distinct()

@@ -212,6 +212,7 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
                 Map.of("GM_GROUP", options.group(), "GM_MEMBER_ID", options.memberId(), "GM_NAMESPACE", namespace));
         AgentOptions.Nodes cluster = options.nodes();
         environment.putAll(InheritedConnection.variables(
+                System.getenv(),
                 cluster.servers(),
                 cluster.serverName(),
                 cluster.tls().map(TlsFiles::ca),

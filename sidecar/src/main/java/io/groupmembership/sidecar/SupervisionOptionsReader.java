@@ -118,13 +118,16 @@ record SupervisionOptionsReader(OptionsReader given) {
 
     /** Whether the command asks an engine to run something in a container. An argument may be a shell's script. */
     private static boolean startsAContainer(List<String> command) {
-        boolean followsClient = false;
-        for (var words = new StringTokenizer(String.join(" ", command), " \t\n;&|()`'\""); words.hasMoreTokens(); ) {
-            String word = words.nextToken();
-            if (followsClient && CONTAINER_STARTS.contains(word)) {
-                return true;
+        for (var parts = new StringTokenizer(String.join(" ", command).replace("\\\n", " "), "\n;&|");
+                parts.hasMoreTokens(); ) {
+            boolean followsClient = false;
+            for (var words = new StringTokenizer(parts.nextToken(), " \t()`'\""); words.hasMoreTokens(); ) {
+                String word = words.nextToken();
+                if (followsClient && CONTAINER_STARTS.contains(word)) {
+                    return true;
+                }
+                followsClient |= CONTAINER_CLIENTS.contains(word.substring(word.lastIndexOf('/') + 1));
             }
-            followsClient |= CONTAINER_CLIENTS.contains(word.substring(word.lastIndexOf('/') + 1));
         }
         return false;
     }

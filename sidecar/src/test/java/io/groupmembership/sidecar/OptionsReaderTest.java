@@ -263,6 +263,7 @@ class OptionsReaderTest {
         "--while-leader --stop-command true -- docker run x",
         "-- docker run x",
         "--while-leader -- docker ps",
+        "--while-leader -- sh -c docker image prune; echo cleaned up",
         "--while-leader -- /opt/docker/run",
         "--while-leader -- /opt/docker/bin/worker start"
     })

@@ -3,6 +3,8 @@ package io.groupmembership.cli.backup;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
  * The backups of {@code gm backup --keep}: files that are named after their time. Other files in the directory stay,
  * and so do the backups of other clusters.
  *
- * @param keep how many backups stay
+ * @param keep how many intact backups stay
  */
 record BackupSeries(Path directory, int keep) {
     private static final DateTimeFormatter TIME =
@@ -40,17 +42,30 @@ record BackupSeries(Path directory, int keep) {
 
     /** Deletes the cluster's oldest backups, but never the one that was just written: a clock may have been wrong. */
     void prune(Path written, String clusterId) throws IOException {
-        List<Path> surplus;
+        List<Path> newestFirst;
         try (Stream<Path> files = Files.list(directory)) {
-            surplus = files.filter(file ->
+            newestFirst = files.filter(file ->
                             NAME.matcher(String.valueOf(file.getFileName())).matches() && !file.equals(written))
                     .filter(file -> isOf(clusterId, file))
                     .sorted(Comparator.reverseOrder())
-                    .skip(keep - 1L)
                     .toList();
         }
-        for (Path file : surplus) {
-            Files.deleteIfExists(file);
+        int kept = 1;
+        for (Path file : newestFirst) {
+            if (kept == keep) {
+                Files.deleteIfExists(file);
+            } else if (isIntact(file)) {
+                kept++;
+            }
+        }
+    }
+
+    private static boolean isIntact(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            var _ = BackupFile.verify(in, file, OutputStream.nullOutputStream());
+            return true;
+        } catch (CliFailure _) {
+            return false;
         }
     }
 

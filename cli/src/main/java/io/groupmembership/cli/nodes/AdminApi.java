@@ -118,7 +118,8 @@ final class AdminApi {
 
     /** The secrets in the node's data directory; empty if it has none there, as a node of 0.6.0 never has. */
     Optional<String> savedSecrets(URI node) {
-        Answer answer = new ApiClient(connector, List.of(node), WRITE_TIMEOUT).send(Request.get(STATE + "/secrets"));
+        Answer answer = new ApiClient(connector, List.of(node), WRITE_TIMEOUT)
+                .send(request("POST", STATE + "/secrets", Map.of()));
         return answer.status() == 204 || answer.status() == 404
                 ? Optional.empty()
                 : Optional.of(Json.read(ApiErrors.requireSuccess(answer).body(), SavedSecrets.class)

@@ -95,7 +95,8 @@ final class NodesFormCommand implements Callable<Integer> {
             if (System.nanoTime() - endNanos >= 0) {
                 throw new CliFailure(
                         ExitCode.UNAVAILABLE,
-                        nodeId + " was formed, but does not lead after " + TIMEOUT.toSeconds() + " s: read its log");
+                        nodeId + " was formed, but does not lead after " + TIMEOUT.toSeconds() + " s: read its log"
+                                + api.refusals());
             }
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }

@@ -416,6 +416,18 @@ final class BackupCommandTest {
         assertThat(List.of(foreign, unknown, folder)).allMatch(Files::exists);
     }
 
+    @Test
+    void keepDoesNotCountADamagedBackup() throws IOException {
+        Path intact = Files.writeString(directory.resolve("20200101T000000Z.gmbackup"), BACKUP);
+        Files.writeString(directory.resolve("20200102T000000Z.gmbackup"), BACKUP.substring(0, BACKUP.length() - 5));
+        try (CannedServer node = node()) {
+            assertThat(backup(node, directory.toString(), "--keep", "2").exitCode())
+                    .isZero();
+        }
+
+        assertThat(intact).exists();
+    }
+
     private Path pipe(String name) throws IOException, InterruptedException {
         Path pipe = directory.resolve(name);
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())

@@ -88,7 +88,7 @@ public final class Operations {
             Operation.of("GET", "/v1/backup", "get", "backups"),
             Operation.of("POST", "/v1/policy/check", "get", "policies"),
             Operation.of("POST", "/v1/raft/form", "create", "formations"),
-            Operation.of("GET", "/v1/raft/secrets", "get", "secrets"),
+            Operation.of("POST", "/v1/raft/secrets", "create", "formations"),
             Operation.of("POST", "/v1/raft/recover", "create", "recoveries"),
             Operation.of("POST", "/v1/raft/reset", "create", "resets"),
             Operation.of("PUT", "/v1/raft/configuration", "update", "configurations"),

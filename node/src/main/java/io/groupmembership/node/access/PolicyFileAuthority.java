@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class PolicyFileAuthority implements AccessAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFileAuthority.class);
     static final String MISTAKE_FILE = "policy.mistake";
+    /** Has the hashes that a broken file still had, in case the file can't be read at the next start. */
+    private static final String REMAINING_FILE = "policy.remaining";
+
     private static final int MAX_KIB = 4 * 1024;
 
     /** An editor may empty a file before it writes it, so a change counts only if it is still there after this time. */
@@ -54,7 +57,9 @@ public final class PolicyFileAuthority implements AccessAuthority {
     /** What the file had when it last took effect; empty if it was missing. */
     private Optional<ByteBuffer> applied;
 
-    private boolean isUnreadable;
+    /** Whether the file must take effect even if it has not changed since. */
+    private boolean mustApply;
+
     private String mistake = "";
     private volatile Optional<String> reloadWarning = Optional.empty();
 
@@ -88,7 +93,9 @@ public final class PolicyFileAuthority implements AccessAuthority {
             }
             saveLastGood();
         }
-        policy = lastGood;
+        Optional<ByteBuffer> remaining = remainingTokens();
+        policy = remaining.map(hashes -> lastGood.retaining(hashesIn(hashes))).orElse(lastGood);
+        mustApply = remaining.isPresent();
         policy.warnings().forEach(LOG::warn);
         reportMistake("");
         refresh();
@@ -98,21 +105,21 @@ public final class PolicyFileAuthority implements AccessAuthority {
     public synchronized void refresh() {
         try {
             Optional<ByteBuffer> now = content(file);
-            if (isUnreadable || !now.equals(applied)) {
+            if (mustApply || !now.equals(applied)) {
                 settle.run();
                 if (now.equals(content(file))) {
                     apply(now);
                 }
             }
         } catch (IOException e) {
-            isUnreadable = true;
+            mustApply = true;
             reportMistake(reason(e));
         }
     }
 
     private void apply(Optional<ByteBuffer> content) {
         applied = content;
-        isUnreadable = false;
+        mustApply = false;
         try {
             lastGood = parse(content);
             policy = lastGood;
@@ -121,8 +128,11 @@ public final class PolicyFileAuthority implements AccessAuthority {
             policy.warnings().forEach(LOG::warn);
             reportMistake("");
         } catch (IOException | PolicyException e) {
-            policy = lastGood.retaining(
-                    content.map(PolicyFileAuthority::hashesIn).orElse(Set.of()));
+            Set<String> hashes = content.map(PolicyFileAuthority::hashesIn).orElse(Set.of());
+            policy = lastGood.retaining(hashes);
+            save(
+                    lastGoodFile.resolveSibling(REMAINING_FILE),
+                    String.join(" ", hashes).getBytes(StandardCharsets.US_ASCII));
             reportMistake(reason(e));
         }
     }
@@ -192,11 +202,25 @@ public final class PolicyFileAuthority implements AccessAuthority {
         }
     }
 
-    private void saveLastGood() {
+    private Optional<ByteBuffer> remainingTokens() {
         try {
-            DurableFile.replace(lastGoodFile, applied.orElseThrow().array(), PrivateFile.OWNER_ONLY);
+            return content(lastGoodFile.resolveSibling(REMAINING_FILE));
+        } catch (IOException _) {
+            return Optional.of(ByteBuffer.allocate(0));
+        }
+    }
+
+    private void saveLastGood() {
+        save(lastGoodFile, applied.orElseThrow().array());
+        // a file that stays only revokes too much, until the policy is read
+        boolean _ = lastGoodFile.resolveSibling(REMAINING_FILE).toFile().delete();
+    }
+
+    private static void save(Path target, byte[] content) {
+        try {
+            DurableFile.replace(target, content, PrivateFile.OWNER_ONLY);
         } catch (IOException e) {
-            LOG.warn("the policy can't be saved to {} for the next start: {}", lastGoodFile, e.toString());
+            LOG.warn("the policy can't be saved to {} for the next start: {}", target, e.toString());
         }
     }
 

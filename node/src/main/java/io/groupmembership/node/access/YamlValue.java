@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -58,9 +57,10 @@ final class YamlValue {
             throw new PolicyException("the file is not valid YAML at line "
                     + (e.getProblemMark().getLine() + 1)
                     + (String.valueOf(e.getProblem()).contains("undefined alias") ? ": an alias has no anchor" : ""));
-        } catch (YAMLException e) {
+        } catch (RuntimeException e) {
+            // the parser throws exceptions of several kinds, as for a wrong escape
             throw new PolicyException(
-                    "the file is not valid YAML: it has a control character, or is nested too deeply");
+                    "the file is not valid YAML: it has a control character or a wrong escape, or is nested too deeply");
         }
     }
 

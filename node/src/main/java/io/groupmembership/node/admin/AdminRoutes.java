@@ -104,7 +104,7 @@ class AdminRoutes {
                 .handler(http -> ProblemResponses.send(http, Problems.methodNotAllowed(HttpMethod.GET.name())));
         serve(router, "/v1/policy/check", Map.of(HttpMethod.POST, this::checkPolicy));
         serve(router, "/v1/raft/form", Map.of(HttpMethod.POST, this::form));
-        serve(router, "/v1/raft/secrets", Map.of(HttpMethod.GET, this::savedSecrets));
+        serve(router, "/v1/raft/secrets", Map.of(HttpMethod.POST, this::savedSecrets));
         serve(router, "/v1/raft/recover", Map.of(HttpMethod.POST, this::recover));
         serve(router, "/v1/raft/reset", Map.of(HttpMethod.POST, this::reset));
         serve(router, "/v1/raft/configuration", Map.of(HttpMethod.PUT, this::changeConfiguration));

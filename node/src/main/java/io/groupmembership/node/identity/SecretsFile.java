@@ -4,6 +4,7 @@ import io.groupmembership.protocol.SavedText;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import io.groupmembership.protocol.files.DurableFile;
 import io.groupmembership.protocol.files.PrivateFile;
+import io.groupmembership.protocol.heartbeat.ClusterSecret;
 import io.groupmembership.protocol.heartbeat.ClusterSecrets;
 import io.groupmembership.protocol.tls.SmallFile;
 import io.groupmembership.protocol.tls.UnreadableFile;
@@ -16,12 +17,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads and stores the cluster's secrets. */
 public final class SecretsFile {
-    private static final Logger LOG = LoggerFactory.getLogger(SecretsFile.class);
 
     private static final int MAX_KIB = 64;
 
@@ -48,22 +46,27 @@ public final class SecretsFile {
      * that follows from the cluster's id. That protects heartbeats against damage and misdelivery, until its owner
      * rotates it.
      *
-     * @throws InvalidSetupException if the file can't be created or read
+     * @throws InvalidSetupException if the file can't be created
      */
     public static Path inDataDirectory(Path dataDirectory, UUID clusterId) {
         Path file = dataDirectory.resolve(VolumeIdentity.SECRETS_FILE_NAME);
-        String derived = derivedLine(clusterId);
         try {
             if (!Files.exists(file)) {
-                save(dataDirectory, derived);
-            }
-            if (text(file).contains(derived.strip())) {
-                LOG.warn("anyone who knows the cluster's id can forge heartbeats: rotate the secret in {}", file);
+                save(dataDirectory, derivedLine(clusterId));
             }
         } catch (IOException e) {
             throw new InvalidSetupException(file + ": " + UnreadableFile.reason(e));
         }
         return file;
+    }
+
+    /** Returns a warning if one of the secrets follows from the cluster's id. */
+    public static Optional<String> warning(ClusterSecrets secrets, UUID clusterId) {
+        ClusterSecret derived = ClusterSecrets.parse(derivedLine(clusterId)).inUse();
+        return secrets.find(derived.keyId())
+                .filter(derived::equals)
+                .map(_ -> "anyone who knows the cluster's id can forge heartbeats: rotate the secret in "
+                        + VolumeIdentity.SECRETS_FILE_NAME + " in the data directory (docs/certificates.md)");
     }
 
     /** Stores secrets in the data directory; durable when this returns. */

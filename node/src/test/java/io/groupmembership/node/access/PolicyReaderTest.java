@@ -194,6 +194,23 @@ class PolicyReaderTest {
     }
 
     @Test
+    void aRevocationByABrokenFileOutlastsARestartWithAnUnreadableOne() throws IOException {
+        Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
+        PolicyFileAuthority policy = open(file);
+
+        Files.writeString(file, "rules: [{users: [\"DOM\\UDEADBEEF\"]}]");
+        policy.refresh();
+        assertThat(knows(policy, "secret")).isFalse();
+
+        Files.delete(file);
+        Files.createDirectory(file);
+        assertThat(knows(open(file), "secret")).isFalse();
+
+        Files.delete(file);
+        assertThat(knows(open(Files.writeString(file, POLICY)), "secret")).isTrue();
+    }
+
+    @Test
     void aMissingFileRevokesAllTokensButAnUnreadableOneDoesNot() throws IOException {
         Path file = Files.writeString(directory.resolve("policy.yaml"), POLICY);
         PolicyFileAuthority policy = open(file);

@@ -139,6 +139,8 @@ class ReloadingSecretsTest {
         // as every release derives it
         assertThat(file).hasContent("1 DAMaVZWhSdR95lVPQGhWNkLgEQzctIfmazUkNCZwCwI=");
         assertThat(SecretsFile.saved(directory, clusterId)).isEmpty();
+        assertThat(SecretsFile.warning(secrets.get(), clusterId)).isPresent();
+        assertThat(SecretsFile.warning(secrets.get(), new UUID(1, 3))).isEmpty();
 
         Files.writeString(file, "2 " + "A".repeat(44) + "\n", StandardOpenOption.APPEND);
         secrets.refresh();

@@ -22,10 +22,18 @@ public final class InheritedConnection {
     /** In another process, these paths lead to other files, such as the input of gm. */
     private static final List<String> DESCRIPTORS = List.of("/dev/stdin", "/dev/fd", "/proc/self");
 
+    /** Has the fingerprints of the server settings and of the credentials in the agent's own environment. */
+    private static final String GIVEN = "GM_AGENT_GIVEN";
+
     private InheritedConnection() {}
 
-    /** Returns the variables for a command. Unused ones are empty, so that they hide those of an outer agent. */
+    /**
+     * Returns the variables for a command. Unused ones are empty, so that they hide those of an outer agent.
+     *
+     * @param environment that of the agent, which the command inherits
+     */
     public static Map<String, String> variables(
+            Map<String, String> environment,
             List<ServerUrls.ServerUrl> servers,
             Optional<String> serverName,
             Optional<Path> ca,
@@ -37,12 +45,28 @@ public final class InheritedConnection {
             urls.add(server.toString());
         }
         return Map.of(
-                "GM_AGENT_SERVER", urls.toString(),
-                "GM_AGENT_SERVER_NAME", serverName.orElse(""),
-                "GM_AGENT_CA", absolute(ca),
-                "GM_AGENT_CERTIFICATE", absolute(certificate),
-                "GM_AGENT_KEY", absolute(key),
-                "GM_AGENT_TOKEN_FILE", absolute(tokenFile));
+                GIVEN,
+                fingerprint(environment, SERVER_SETTINGS) + "," + fingerprint(environment, CREDENTIALS),
+                "GM_AGENT_SERVER",
+                urls.toString(),
+                "GM_AGENT_SERVER_NAME",
+                serverName.orElse(""),
+                "GM_AGENT_CA",
+                absolute(ca),
+                "GM_AGENT_CERTIFICATE",
+                absolute(certificate),
+                "GM_AGENT_KEY",
+                absolute(key),
+                "GM_AGENT_TOKEN_FILE",
+                absolute(tokenFile));
+    }
+
+    private static String fingerprint(Map<String, String> environment, List<String> names) {
+        List<String> values = new ArrayList<>();
+        for (String name : names) {
+            values.add(environment.getOrDefault(OWN + name, ""));
+        }
+        return Integer.toHexString(values.hashCode());
     }
 
     /** The command may change its directory. Links stay, because a renewal may point them to other files. */
@@ -66,9 +90,10 @@ public final class InheritedConnection {
      *
      * @param hasCredentials whether an option names a certificate, a key or a token
      */
-    public static Map<String, String> inherit(Map<String, String> environment, boolean hasCredentials) {
+    public static Map<String, String> inherit(Map<String, String> all, boolean hasCredentials) {
+        Map<String, String> environment = withoutAgentsOwn(all);
         if (isSet(environment, "GM_SERVER") || !isSet(environment, "GM_AGENT_SERVER")) {
-            return environment;
+            return all;
         }
         List<String> settings = new ArrayList<>(SERVER_SETTINGS);
         if (!hasCredentials && CREDENTIALS.stream().noneMatch(name -> isSet(environment, OWN + name))) {
@@ -81,6 +106,19 @@ public final class InheritedConnection {
             }
         }
         return merged;
+    }
+
+    /** Drops the settings that the command has merely inherited: the agent's options may have overridden them. */
+    private static Map<String, String> withoutAgentsOwn(Map<String, String> environment) {
+        String given = environment.getOrDefault(GIVEN, "");
+        Map<String, String> own = new HashMap<>(environment);
+        if (given.startsWith(fingerprint(environment, SERVER_SETTINGS) + ",")) {
+            SERVER_SETTINGS.forEach(name -> own.remove(OWN + name));
+        }
+        if (given.endsWith("," + fingerprint(environment, CREDENTIALS))) {
+            CREDENTIALS.forEach(name -> own.remove(OWN + name));
+        }
+        return own;
     }
 
     private static boolean isSet(Map<String, String> environment, String name) {

@@ -141,7 +141,7 @@ public record GroupDiagnosis(
                 .findFirst()
                 .map(one -> "no member may lead, because no standby is fit, or those that are fit have given up the"
                         + " lead: the log of " + one.memberId() + " says why")
-                .orElse("no member may lead: each is drained, is not ready, or has given up the lead");
+                .orElse("no member may lead: each is drained, is not ready, has no lease, or has given up the lead");
         return Optional.of(problem(LEAD, severity, "NoCandidate", detail, null, changedAtMillis()));
     }
 

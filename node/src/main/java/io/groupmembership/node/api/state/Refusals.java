@@ -90,7 +90,8 @@ public final class Refusals {
             case NOT_READY -> cannotLead("it is not ready");
             case REVOKED -> cannotLead("it is being removed");
             case NO_TOKEN ->
-                cannotLead("it has no token. Its agent has not asked for a new one yet, or it has no agent");
+                cannotLead(
+                        "it has no token. Its agent has not asked for a new one yet, or it has no lease, so that it never gets one");
             case TOO_MANY_AHEAD -> cannotLead("more than " + number + " members are ahead of it");
             case NOT_KEPT -> Problems.conflict("refused", "the member is no longer kept");
             case LAST_LIVE_NODE, UNKNOWN_NODE, TOO_MANY_NODES ->

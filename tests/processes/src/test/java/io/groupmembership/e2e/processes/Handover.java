@@ -26,7 +26,7 @@ record Handover(NodeApi node, Group group, String agent, long token) {
         long token = AgentProcess.join(directory, cluster.urls(), name, "leader", "--listen", listen, "--pass-through")
                 .incarnation();
         NodeApi node = cluster.apis().getFirst();
-        group.join(node, "standby", "127.0.0.1:" + FreePorts.next(), "tcp");
+        AgentProcess.join(directory, cluster.urls(), name, "standby").incarnation();
         return new Handover(node, group, "http://" + listen, token);
     }
 

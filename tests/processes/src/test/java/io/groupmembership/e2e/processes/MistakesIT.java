@@ -15,8 +15,10 @@ import io.groupmembership.testing.ProcessOutput;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -208,6 +210,11 @@ class MistakesIT {
         assertThat(gm("check").out()).contains(mistakes);
         assertThat(Files.getPosixFilePermissions(data().resolve("raft")))
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        try (Socket tunnel = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            tunnel.getOutputStream()
+                    .write("GET /v1/groups HTTP/1.1\r\nHost: tunnel.test\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(tunnel.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+        }
         assertThat(data().resolve("heartbeat.secrets")).content().containsPattern("\n2 \\S{44}\n");
     }
 

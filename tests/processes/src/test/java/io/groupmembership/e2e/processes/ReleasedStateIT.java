@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.groupmembership.e2e.client.Group;
 import io.groupmembership.e2e.client.NodeApi;
 import io.groupmembership.e2e.client.StartedResources;
+import io.groupmembership.protocol.cluster.RestoreClock;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,6 +168,13 @@ class ReleasedStateIT {
             for (int i = 0; i < expected.size(); i++) {
                 assertIncludes(actual.get(i), expected.get(i), where + "[" + i + "]");
             }
+        } else if (where.matches(".*\\.(view|version)")
+                && expected.asLong() >= 1L << 40
+                && actual.asLong() >> 40 > expected.asLong() >> 40) {
+            // a restore continues from the clock
+            assertThat(actual.asLong() >> 40)
+                    .as(where)
+                    .isLessThanOrEqualTo(RestoreClock.epoch(System.currentTimeMillis()));
         } else {
             assertThat(actual).as(where).isEqualTo(expected);
         }
