@@ -211,16 +211,19 @@ public final class PolicyFileAuthority implements AccessAuthority {
     }
 
     private void saveLastGood() {
-        save(lastGoodFile, applied.orElseThrow().array());
-        // a file that stays only revokes too much, until the policy is read
-        boolean _ = lastGoodFile.resolveSibling(REMAINING_FILE).toFile().delete();
+        if (save(lastGoodFile, applied.orElseThrow().array())) {
+            // a file that stays only revokes too much, until the policy is read
+            boolean _ = lastGoodFile.resolveSibling(REMAINING_FILE).toFile().delete();
+        }
     }
 
-    private static void save(Path target, byte[] content) {
+    private static boolean save(Path target, byte[] content) {
         try {
             DurableFile.replace(target, content, PrivateFile.OWNER_ONLY);
+            return true;
         } catch (IOException e) {
             LOG.warn("the policy can't be saved to {} for the next start: {}", target, e.toString());
+            return false;
         }
     }
 

@@ -22,7 +22,11 @@ public final class InheritedConnection {
     /** In another process, these paths lead to other files, such as the input of gm. */
     private static final List<String> DESCRIPTORS = List.of("/dev/stdin", "/dev/fd", "/proc/self");
 
-    /** Has the fingerprints of the server settings and of the credentials in the agent's own environment. */
+    /** The settings that a command either inherits or sets as a whole. */
+    private static final List<List<String>> UNITS =
+            List.of(List.of("SERVER"), List.of("CA"), List.of("SERVER_NAME"), CREDENTIALS);
+
+    /** Has the fingerprints of these units in the agent's own environment. */
     private static final String GIVEN = "GM_AGENT_GIVEN";
 
     private InheritedConnection() {}
@@ -44,9 +48,13 @@ public final class InheritedConnection {
         for (ServerUrls.ServerUrl server : servers) {
             urls.add(server.toString());
         }
+        StringJoiner fingerprints = new StringJoiner(",");
+        for (List<String> names : UNITS) {
+            fingerprints.add(fingerprint(environment, names));
+        }
         return Map.of(
                 GIVEN,
-                fingerprint(environment, SERVER_SETTINGS) + "," + fingerprint(environment, CREDENTIALS),
+                fingerprints.toString(),
                 "GM_AGENT_SERVER",
                 urls.toString(),
                 "GM_AGENT_SERVER_NAME",
@@ -66,7 +74,7 @@ public final class InheritedConnection {
         for (String name : names) {
             values.add(environment.getOrDefault(OWN + name, ""));
         }
-        return Integer.toHexString(values.hashCode());
+        return names.get(0) + "=" + Integer.toHexString(values.hashCode());
     }
 
     /** The command may change its directory. Links stay, because a renewal may point them to other files. */
@@ -110,13 +118,12 @@ public final class InheritedConnection {
 
     /** Drops the settings that the command has merely inherited: the agent's options may have overridden them. */
     private static Map<String, String> withoutAgentsOwn(Map<String, String> environment) {
-        String given = environment.getOrDefault(GIVEN, "");
+        List<String> given = List.of(environment.getOrDefault(GIVEN, "").split(",", -1));
         Map<String, String> own = new HashMap<>(environment);
-        if (given.startsWith(fingerprint(environment, SERVER_SETTINGS) + ",")) {
-            SERVER_SETTINGS.forEach(name -> own.remove(OWN + name));
-        }
-        if (given.endsWith("," + fingerprint(environment, CREDENTIALS))) {
-            CREDENTIALS.forEach(name -> own.remove(OWN + name));
+        for (List<String> names : UNITS) {
+            if (given.contains(fingerprint(environment, names))) {
+                names.forEach(name -> own.remove(OWN + name));
+            }
         }
         return own;
     }

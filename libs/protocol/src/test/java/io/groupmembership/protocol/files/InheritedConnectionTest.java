@@ -34,6 +34,16 @@ class InheritedConnectionTest {
     }
 
     @Test
+    void aSettingOfTheCommandDoesNotBringThemBack() {
+        Map<String, String> environment = ofCommand();
+        environment.put("GM_SERVER_NAME", "own");
+
+        assertThat(InheritedConnection.inherit(environment, false))
+                .containsEntry("GM_SERVER", "http://agent:1")
+                .containsEntry("GM_SERVER_NAME", "own");
+    }
+
+    @Test
     void aServerThatTheCommandSetsGetsNothingOfTheAgent() {
         Map<String, String> environment = ofCommand();
         environment.put("GM_SERVER", "http://own:1");
