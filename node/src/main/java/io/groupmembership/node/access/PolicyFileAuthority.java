@@ -140,7 +140,10 @@ public final class PolicyFileAuthority implements AccessAuthority {
     /** Finds what looks like a hash outside comments, in a file of any syntax and any encoding that extends ASCII. */
     private static Set<String> hashesIn(ByteBuffer content) {
         // UTF-16 has a NUL beside each of these characters
-        String text = new String(content.array(), StandardCharsets.ISO_8859_1).replace("\0", "");
+        String text = StandardCharsets.ISO_8859_1
+                .decode(content.duplicate())
+                .toString()
+                .replace("\0", "");
         return HASH.matcher(COMMENT.matcher(text).replaceAll("").toLowerCase(Locale.ROOT))
                 .results()
                 .map(MatchResult::group)
