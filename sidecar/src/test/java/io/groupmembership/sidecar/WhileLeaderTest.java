@@ -303,7 +303,7 @@ class WhileLeaderTest extends AgentProcesses {
 
         lead();
 
-        awaitSaid("nor all views since the join");
+        stderr().await("nor all views since the join");
         signal(agent, "TERM");
         assertThat(exitCode(agent)).isEqualTo(143);
         assertThat(stdout().afterExit()).isEmpty();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The commands of the replicated state. Each is checked against the limits before it is proposed. */
 public sealed interface Command {
@@ -233,6 +234,23 @@ public sealed interface Command {
         public boolean keepsDrain() {
             return amendments.contains(new Amendment.KeepsDrain());
         }
+
+        /** Returns the number of the report, if this is a numbered one. */
+        public OptionalLong number() {
+            return amendments.stream()
+                    .filter(Amendment.Numbered.class::isInstance)
+                    .mapToLong(one -> ((Amendment.Numbered) one).number())
+                    .findFirst();
+        }
+
+        public Amend numbered(long number) {
+            return new Amend(
+                    group,
+                    memberId,
+                    incarnation,
+                    Stream.concat(amendments.stream(), Stream.of(new Amendment.Numbered(number)))
+                            .toList());
+        }
     }
 
     /**
@@ -274,6 +292,12 @@ public sealed interface Command {
 
         /** Makes every later member with this id join drained, until the drain is undone. The member may be absent. */
         record KeepsDrain() implements Amendment {}
+
+        /**
+         * Marks the other amendments as the member's report with this number. Unless it is the incarnation's highest so
+         * far, the report can't make the member ready or put it in line, because it may be a replay.
+         */
+        record Numbered(long number) implements Amendment {}
     }
 
     /**

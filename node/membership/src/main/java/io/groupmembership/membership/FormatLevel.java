@@ -38,7 +38,7 @@ public enum FormatLevel {
     LEVEL_8(8, 9),
     /** A standby can have a check of its own. */
     LEVEL_9(9, 10),
-    /** Once a group has had a member with a lease, members without one don't lead it. */
+    /** Once a group has had a member with a lease, members without one don't lead it. Reports have numbers. */
     LEVEL_10(10, 11);
 
     /** The highest level that this release knows. */
@@ -65,6 +65,7 @@ public enum FormatLevel {
             case Command.Join join
             when join.joiners().stream().anyMatch(joiner -> joiner.spec().hasStandbyCheck()) -> LEVEL_9;
             case Command.Rejoin rejoin when rejoin.probed().hasStandbyCheck() -> LEVEL_9;
+            case Command.Amend amend when amend.number().isPresent() -> LEVEL_10;
             case Command.Amend amend when amend.keepsDrain() -> LEVEL_8;
             case Command.Amend amend when has(amend, Command.Amendment.SurvivesRejoin.class) -> LEVEL_4;
             case Command.Amend amend -> has(amend, Command.Amendment.GivesUp.class) ? LEVEL_3 : LEVEL_2;

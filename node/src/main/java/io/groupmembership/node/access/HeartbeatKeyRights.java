@@ -6,6 +6,7 @@ import java.util.List;
 /**
  * Defines what a member may do with its heartbeat key alone, while it has no usable token: read its own group,
  * and give up its own lead and shards. That is all that a handover needs, and it takes nothing from other members.
+ * A pod that is known to exist may also send numbered reports that its checks pass.
  */
 public final class HeartbeatKeyRights {
     private HeartbeatKeyRights() {}
@@ -42,5 +43,11 @@ public final class HeartbeatKeyRights {
                 && !Boolean.FALSE.equals(change.drained())
                 && !Boolean.TRUE.equals(change.ready())
                 && (change.lead() == null || (!change.lead() && change.token() != null));
+    }
+
+    /** Whether a change only says that the member is ready, or may lead. Neither undoes a drain. */
+    public static boolean onlyReports(AmendRequest change) {
+        return change.equals(new AmendRequest(null, change.ready(), change.lead(), null, null, null, null))
+                && !Boolean.FALSE.equals(change.lead());
     }
 }

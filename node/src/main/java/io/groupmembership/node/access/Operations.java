@@ -67,7 +67,7 @@ public final class Operations {
             Operation.of("POST", GROUP + "/members", "create", "members", "group"),
             Operation.of("POST", GROUP + "/members:batch", "create", "members", "group"),
             Operation.of("POST", GROUP + "/members/{memberId}", "update", "members", "group", "memberId")
-                    .accepting("incarnation"),
+                    .accepting("incarnation", "report"),
             Operation.of("DELETE", GROUP + "/members/{memberId}", "delete", "members", "group", "memberId")
                     .accepting("incarnation", "exitCode", "ranMillis", "revoke", "running", "instance", "fenced"),
             Operation.of("POST", GROUP + "/evidence", "create", "evidence", "group"),

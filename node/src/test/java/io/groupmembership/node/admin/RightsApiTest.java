@@ -339,7 +339,7 @@ class RightsApiTest {
         return parameter + "="
                 + switch (parameter) {
                     case "consistency" -> "stale";
-                    case "incarnation", "revoke", "exitCode", "ranMillis" -> "1";
+                    case "incarnation", "report", "revoke", "exitCode", "ranMillis" -> "1";
                     case "instance" -> "11111111-2222-4333-8444-555555555555";
                     default -> "true";
                 };

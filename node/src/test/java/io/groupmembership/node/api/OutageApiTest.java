@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
+import static org.hamcrest.Matchers.not;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
-import io.groupmembership.node.raft.replica.Replica;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
@@ -23,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +49,7 @@ class OutageApiTest {
     String kubernetes = "";
 
     @Inject
-    Replica replica;
+    InMemoryReplica replica;
 
     private final String name = "g-" + UUID.randomUUID();
     private final String group = "/v1/namespaces/shop/groups/" + name;
@@ -209,6 +213,35 @@ class OutageApiTest {
     }
 
     @Test
+    void aPodWhoseTokenIsRefusedReportsItsChecksOnceEachButUndoesNoDrain() {
+        replica.beginAnew();
+        join("leader");
+        Agent pod = joinAsPod("uid-1");
+        String report = path(pod, "") + "&report=";
+        replica.submit(new CommandRequest(Optional.empty(), FormatLevel.LEVEL_9.raisingCommand()))
+                .join();
+        assertThat(replica.<FormatLevel>read(MembershipState::level)).isEqualTo(FormatLevel.LEVEL_9);
+        refused(send(pod, "POST", report + 1, "{\"ready\":true}"));
+        replica.submit(new CommandRequest(Optional.empty(), FormatLevel.LEVEL_10.raisingCommand()))
+                .join();
+
+        as("ci").body("{\"ready\":false}").post(report + 3).then().statusCode(200);
+        send(pod, "POST", report + 2, "{\"ready\":true}").statusCode(200).body("ready", equalTo(false));
+        send(pod, "POST", report + 4, "{\"ready\":true}").statusCode(200).body("ready", equalTo(true));
+        send(pod, "POST", report + 5, "{\"lead\":true}").statusCode(200).body("leadOrder", not(0));
+
+        as("ci").body("{\"drained\":true}").post(path(pod, "")).then().statusCode(200);
+        send(pod, "POST", report + 6, "{\"lead\":true}").statusCode(200).body("leadOrder", equalTo(0));
+        refused(send(pod, "POST", report + 7, "{\"drained\":false,\"ready\":true}"));
+        refused(send(pod, "POST", path(pod, ""), "{\"ready\":true}"));
+
+        // nobody can tell whether the pod still exists
+        Agent unchecked = joinAsPod("uid-1");
+        apiServer(500);
+        refused(send(unchecked, "POST", path(unchecked, "") + "&report=1", "{\"ready\":true}"));
+    }
+
+    @Test
     void theKeyOfAPodThatIsGoneIsWorthless() {
         Agent replaced = joinAsPod("uid-2");
         Agent deleted = joinAsPod("uid-1");
@@ -216,6 +249,8 @@ class OutageApiTest {
 
         send(replaced, "GET", group, "").statusCode(401);
         send(deleted, "GET", group, "").statusCode(401);
+        send(deleted, "POST", path(deleted, "") + "&report=1", "{\"ready\":true}")
+                .statusCode(401);
     }
 
     @Test

@@ -44,7 +44,7 @@ public final class EntryCodec {
     public static final int MAX_REQUESTS = 65_536;
 
     private static final int VERSION = 1;
-    private static final int MAX_AMENDMENTS = 5;
+    private static final int MAX_AMENDMENTS = 6;
     private static final int TEXT_BYTES = 4_096;
     private static final int FIGURE_BYTES = 4 * Evidence.MAX_TEXT;
     private static final int HASH_KEY_DIGITS = 32;
@@ -91,6 +91,7 @@ public final class EntryCodec {
     private static final int GIVES_UP = 4;
     private static final int SURVIVES_REJOIN = 5;
     private static final int KEEPS_DRAIN = 6;
+    private static final int NUMBERED = 7;
 
     // tags of conditions
     private static final int ALWAYS = 0;
@@ -336,6 +337,8 @@ public final class EntryCodec {
             case Command.Amendment.GivesUp(long token) -> out.putByte(GIVES_UP).putLong(token);
             case Command.Amendment.SurvivesRejoin() -> out.putByte(SURVIVES_REJOIN);
             case Command.Amendment.KeepsDrain() -> out.putByte(KEEPS_DRAIN);
+            case Command.Amendment.Numbered(long number) ->
+                out.putByte(NUMBERED).putLong(number);
             case Command.Amendment.Described(Map<String, String> metadata) -> {
                 out.putByte(DESCRIBED).putSize(metadata.size(), Limits.METADATA_BYTES);
                 new TreeMap<>(metadata)
@@ -355,6 +358,7 @@ public final class EntryCodec {
             case GIVES_UP -> new Command.Amendment.GivesUp(in.getLong());
             case SURVIVES_REJOIN -> new Command.Amendment.SurvivesRejoin();
             case KEEPS_DRAIN -> new Command.Amendment.KeepsDrain();
+            case NUMBERED -> new Command.Amendment.Numbered(in.getLong());
             default -> throw new CorruptDataException("unknown tag of an amendment: " + tag);
         };
     }

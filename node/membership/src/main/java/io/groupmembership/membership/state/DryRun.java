@@ -38,6 +38,7 @@ final class DryRun extends MemberRules {
     Optional<Result> resultIfUnchanged(Command command) {
         return switch (command) {
             case Command.Join join -> resultOf(join);
+            case Command.Amend amend when amend.number().isPresent() -> Optional.empty();
             case Command.Amend amend -> amend.keepsDrain() ? refusalToKeep(amend) : resultOf(amend);
             case Command.MoveLead move -> new LeadRules(tables).resultIfUnchanged(move);
             case Command.DeleteGroup delete -> refusalOf(delete);

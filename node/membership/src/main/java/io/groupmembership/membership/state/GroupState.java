@@ -10,6 +10,7 @@ import io.groupmembership.membership.state.NamespaceTable.Usage;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupState {
     private final GroupKey key;
     private final MemberTable members = new MemberTable();
+    private final SortedMap<Long, Long> lastReports = new TreeMap<>();
     private Optional<GroupPolicy> ownPolicy = Optional.empty();
     private @Nullable ShardState shards;
     private boolean leadNeedsLease;
@@ -52,6 +54,11 @@ final class GroupState {
 
     MemberTable members() {
         return members;
+    }
+
+    /** Returns the highest number of a report, by the incarnation of each member that has sent one. */
+    SortedMap<Long, Long> lastReports() {
+        return lastReports;
     }
 
     long view() {

@@ -75,7 +75,11 @@ final class MemberCodec {
                         .ifPresent(shards -> shards.write(out, state.level().includes(FormatLevel.LEVEL_8)));
             }
             if (state.level().includes(FormatLevel.LEVEL_10)) {
-                out.putBoolean(group.leadNeedsLease());
+                out.putBoolean(group.leadNeedsLease())
+                        .putSize(group.lastReports().size());
+                group.lastReports()
+                        .forEach((incarnation, number) ->
+                                out.putLong(incarnation).putLong(number));
             }
         }
     }
@@ -94,7 +98,12 @@ final class MemberCodec {
         if (version >= SnapshotCodec.WITH_SHARDS && in.getBoolean()) {
             group.setShards(ShardState.read(in, version >= SnapshotCodec.WITH_LIMITS));
         }
-        group.setLeadNeedsLease(version >= SnapshotCodec.WITH_LEASED_LEAD && in.getBoolean());
+        if (version >= SnapshotCodec.WITH_LEASED_LEAD) {
+            group.setLeadNeedsLease(in.getBoolean());
+            for (int left = in.getSize(group.members().size()); left > 0; left--) {
+                group.lastReports().put(in.getLong(), in.getLong());
+            }
+        }
         return group;
     }
 

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 class MemberRules {
     private static final Result NOT_A_MEMBER = new Result.Refused(Refusal.NOT_A_MEMBER, 0);
 
+    private static final List<Command.Amendment> ASKS_FOR_WORK =
+            List.of(new Command.Amendment.Ready(true), new Command.Amendment.Leads(true));
+
     private final Tables tables;
 
     MemberRules(Tables tables) {
@@ -380,7 +383,12 @@ class MemberRules {
 
     private Result amendPresent(Command.Amend amend, ApplyContext context) {
         return applyToMember(amend.group(), amend.memberId(), amend.incarnation(), context, (member, next) -> {
-            Member amended = applyAmendments(member, amend.amendments(), next);
+            boolean isStale = amend.number().isPresent()
+                    && !recordReport(member, amend.number().getAsLong(), next.group());
+            List<Command.Amendment> amendments = amend.amendments().stream()
+                    .filter(one -> !isStale || !ASKS_FOR_WORK.contains(one))
+                    .toList();
+            Member amended = applyAmendments(member, amendments, next);
             if (!amended.equals(member)) {
                 next.amend(amended);
             }
@@ -389,6 +397,15 @@ class MemberRules {
                     amended.equals(member) ? next.group().view() : next.number(),
                     amended.eligibility());
         });
+    }
+
+    /** Returns whether the number is the member's highest so far. */
+    boolean recordReport(Member member, long number, GroupState group) {
+        boolean isNew = number > group.lastReports().getOrDefault(member.incarnation(), 0L);
+        if (isNew) {
+            group.lastReports().put(member.incarnation(), number);
+        }
+        return isNew;
     }
 
     final Member applyAmendments(Member member, List<Command.Amendment> amendments, ViewBuilder next) {
@@ -416,7 +433,8 @@ class MemberRules {
                         : member;
             case Command.Amendment.Described(var metadata) ->
                 member.withSpec(member.spec().withMetadata(metadata));
-            case Command.Amendment.SurvivesRejoin(), Command.Amendment.KeepsDrain() -> member;
+            case Command.Amendment.SurvivesRejoin(), Command.Amendment.KeepsDrain(), Command.Amendment.Numbered _ ->
+                member;
         };
     }
 

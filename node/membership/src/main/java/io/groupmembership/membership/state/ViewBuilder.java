@@ -127,6 +127,7 @@ final class ViewBuilder {
 
     void remove(Member member, LeaveReason reason, Evidence evidence) {
         group.members().remove(member);
+        group.lastReports().remove(member.incarnation());
         Optional.ofNullable(group.shards()).ifPresent(shards -> shards.remove(member.incarnation()));
         tables.groups().addMembers(-1);
         tables.nodes().addLoad(member.monitorSlot(), -1);

@@ -3,6 +3,7 @@ package io.groupmembership.membership.simulation;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.LeaderTerm;
 import io.groupmembership.membership.LeaseReleaseRule;
 import io.groupmembership.membership.Result;
@@ -58,6 +59,7 @@ final class AgentCalls {
     private @Nullable ViewStream stream;
 
     private boolean isCheckingApi;
+    private long reports;
 
     int openedStreams;
 
@@ -204,7 +206,7 @@ final class AgentCalls {
         maybeDuplicateLater(() -> deliver(anyNode(), command, _ -> {}));
     }
 
-    Command amend(long incarnation, Amendment amendment) {
+    Command.Amend amend(long incarnation, Amendment amendment) {
         return new Command.Amend(agent.group, agent.memberId, OptionalLong.of(incarnation), List.of(amendment));
     }
 
@@ -212,13 +214,23 @@ final class AgentCalls {
 
     private void sendStep(long incarnation, Step step) {
         world.trace(() -> agent.name() + " sends " + step);
-        switch (step) {
-            case Step.GiveUp up ->
-                send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.GivesUp(up.token())));
-            case Step.Report report ->
-                send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Ready(report.ready())));
-            default -> send(agent.state.lifecycle().leadRequests(), amend(incarnation, new Amendment.Leads(true)));
+        Command.Amend amend = amend(
+                incarnation,
+                switch (step) {
+                    case Step.GiveUp up -> new Amendment.GivesUp(up.token());
+                    case Step.Report report -> new Amendment.Ready(report.ready());
+                    default -> new Amendment.Leads(true);
+                });
+        if (!node.alive || !node.state.level().includes(FormatLevel.LEVEL_10)) {
+            send(agent.state.lifecycle().leadRequests(), amend);
+            return;
         }
+        Command.Amend report = amend.numbered(++reports);
+        send(agent.state.lifecycle().leadRequests(), report);
+        // somebody replays its proof
+        world.at(
+                world.now() + (1 + reports % 8) * World.SECOND,
+                () -> simulation.mostRecent().ifPresent(to -> simulation.raft.propose(to, report)));
     }
 
     private void readTerms(long token) {

@@ -213,7 +213,9 @@ final class Node extends Actor implements EventSink {
                     super.onShardsChanged(group, incarnations);
                 }
             };
+            Runnable checkReplay = simulation.replayCheck.before(state, entry, index);
             List<Result> results = state.apply(entry, index, events);
+            checkReplay.run();
             events.replayTo(this);
             if (leaderRole != null) {
                 leaderRole.onApplied(entry);

@@ -83,10 +83,14 @@ record Plan(long seed, int nodes, boolean clocksDrift, GroupPolicy policy, Endin
         return usual.with(faults).with(random.nextBoolean() ? Ending.ALL_IS_WELL : usual.ending);
     }
 
-    /** Like {@link #of} or {@link #ofLead}, in a cluster whose upgrade is completed at some time. */
+    /** Like {@link #of}, {@link #ofLead} or {@link #ofStandbys}, in a cluster whose upgrade is completed at some time. */
     static Plan ofUpgrade(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Plan usual = random.nextBoolean() ? of(seed) : ofLead(seed);
+        Plan usual = switch (random.nextInt(3)) {
+            case 0 -> of(seed);
+            case 1 -> ofLead(seed);
+            default -> ofStandbys(seed);
+        };
         List<Fault> faults = new ArrayList<>(usual.faults);
         faults.add(new Fault(Fault.Kind.COMPLETE_UPGRADE, random.nextLong(1_000, FAULTS_MILLIS / 2), 0));
         return usual.with(faults);

@@ -50,6 +50,7 @@ final class Simulation {
     final Raft raft;
     final MembershipChecks checks;
     final LeadChecks leadChecks = new LeadChecks(this);
+    final ReplayCheck replayCheck = new ReplayCheck();
     final ShardChecks shardChecks = new ShardChecks(this);
     final StopCommands stopCommands = new StopCommands(this);
     final GroundTruth groundTruth = new GroundTruth(this);

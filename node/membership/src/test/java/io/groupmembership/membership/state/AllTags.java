@@ -98,7 +98,8 @@ final class AllTags {
                 new Command.Leave(group, "m", incarnation, EVIDENCE),
                 new Command.ReportShards(group, "m", 41, 42, List.of(grant), Optional.of(FAILURES)),
                 new Command.MoveLead(group, 41, "m", 42, true),
-                new Command.RaiseLevel(FormatLevel.LEVEL_10));
+                new Command.RaiseLevel(FormatLevel.LEVEL_10),
+                new Command.Amend(group, "m", OptionalLong.empty(), List.of(new Command.Amendment.Numbered(42))));
         return Stream.concat(policies, others).toList();
     }
 

@@ -144,6 +144,9 @@ final class FullState {
             group.setShards(shards(members.get(0).incarnation(), members.get(1).incarnation()));
         }
         group.setLeadNeedsLease(level.includes(FormatLevel.LEVEL_10));
+        if (level.includes(FormatLevel.LEVEL_10)) {
+            group.lastReports().put(members.getLast().incarnation(), (long) next());
+        }
         state.restore(group);
         for (GroupPolicy policy : AllTags.POLICIES) {
             if (level.includes(FormatLevel.of(new Command.PutPolicy(GROUP, policy)))) {

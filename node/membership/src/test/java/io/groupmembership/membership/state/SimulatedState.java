@@ -50,6 +50,10 @@ public final class SimulatedState {
             return false;
         }
 
+        default boolean acceptsOldReports() {
+            return false;
+        }
+
         default boolean leadNeedsNoLease() {
             return false;
         }
@@ -168,6 +172,11 @@ public final class SimulatedState {
         @Override
         boolean isCurrentToken(long token, LeadEligibility leading) {
             return mutation.givingUpIgnoresToken() || super.isCurrentToken(token, leading);
+        }
+
+        @Override
+        boolean recordReport(Member member, long number, GroupState group) {
+            return super.recordReport(member, number, group) || mutation.acceptsOldReports();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.groupmembership.node.api.members;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.Command.Amendment;
 import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.node.access.HeartbeatKeyRights;
@@ -14,6 +15,7 @@ import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.IncarnationParameters;
 import io.groupmembership.node.plans.FailoverRunner;
+import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -46,7 +48,11 @@ class AmendHandler {
     CompletableFuture<AmendResponse> amend(RoutingContext http, GroupKey group, String memberId) {
         OptionalLong incarnation = IncarnationParameters.parse(http, "incarnation");
         AmendRequest request = CollectedBody.json(http, AmendRequest.class);
-        outage.checkBody(http, HeartbeatKeyRights.onlyGivesUp(request));
+        OptionalLong number = numberToRecord(http, group, memberId, incarnation);
+        boolean mayReport = number.isPresent() && HeartbeatKeyAccess.isOfExistingPod(http);
+        outage.checkBody(
+                http,
+                HeartbeatKeyRights.onlyGivesUp(request) || (mayReport && HeartbeatKeyRights.onlyReports(request)));
         Long failedToken = request.failedToken();
         if (failedToken != null) {
             return recordFailure(group, memberId, incarnation, request, failedToken);
@@ -64,11 +70,29 @@ class AmendHandler {
             throw Problems.unavailable("an agent of 0.1.0 can't give up the lead: upgrade it. Any other program must"
                     + " send its token, an Idempotency-Key or a User-Agent");
         }
+        Command.Amend report = number.isPresent() ? amend.numbered(number.getAsLong()) : amend;
         CompletableFuture<Result> result = token == null
-                ? propose(key, amend)
+                ? propose(key, report)
                 : failover.beforeHandover(group, incarnation.orElse(0), HeartbeatKeyAccess.isByHeartbeatKey(http))
-                        .thenCompose(_ -> propose(key, withToken(amend, token)));
+                        .thenCompose(_ -> propose(key, withToken(report, token)));
         return result.thenApply(done -> response(amend, done));
+    }
+
+    /**
+     * Returns the number of a pod's report, if the format level can record it. It counts even with a valid token,
+     * because the request's proof could be replayed without one.
+     */
+    private OptionalLong numberToRecord(
+            RoutingContext http, GroupKey group, String memberId, OptionalLong incarnation) {
+        OptionalLong number = IncarnationParameters.parse(http, "report");
+        if (number.isPresent() && incarnation.isEmpty()) {
+            throw Problems.invalidParameter("incarnation", "is required with report");
+        }
+        return number.isPresent()
+                        && writes.level().includes(FormatLevel.LEVEL_10)
+                        && writes.metadata(group, memberId).containsKey(PodRun.POD_UID)
+                ? number
+                : OptionalLong.empty();
     }
 
     /**

@@ -295,6 +295,13 @@ public class MembersResource {
             in = ParameterIn.QUERY,
             description = "The incarnation to change. If absent, the member that has the memberId now.",
             schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
+    @Parameter(
+            name = "report",
+            in = ParameterIn.QUERY,
+            description =
+                    "Sent by a pod's agent, with `incarnation`: a number that grows with each of its requests. Unless it is"
+                            + " the highest so far, `ready` true and `lead` true have no effect. With it, they need no valid token.",
+            schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "1"))
     @RequestBody(required = true, content = @Content(schema = @Schema(implementation = AmendRequest.class)))
     @APIResponse(
             responseCode = "200",

@@ -2,9 +2,11 @@ package io.groupmembership.node.api.state;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
+import io.groupmembership.membership.FormatLevel;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.Result.Refusal;
+import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.http.auth.AccessGrant;
 import io.groupmembership.node.http.request.RequestHeaders;
 import io.groupmembership.node.raft.replica.Replica;
@@ -56,6 +58,11 @@ public class StateWriter {
         return replica.read(state -> state.member(group, memberId)
                 .map(member -> member.spec().metadata())
                 .orElse(Map.of()));
+    }
+
+    /** Returns the format level, as far as this node knows it. */
+    public FormatLevel level() {
+        return replica.read(MembershipState::level);
     }
 
     private static Result requireApplied(Result result) {

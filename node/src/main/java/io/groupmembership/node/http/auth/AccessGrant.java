@@ -11,8 +11,11 @@ import java.util.Optional;
  *
  * @param isSelfJoin whether a pod was admitted on the condition that it joins as itself; {@code JoinGuard} checks that
  *     once the body is read
+ * @param isOfExistingPod whether it was admitted by the heartbeat key of a pod that the API server still has, in an
+ *     allowed namespace
  */
-public record AccessGrant(Caller caller, Operations.Match match, ResourceAttributes wanted, boolean isSelfJoin) {
+public record AccessGrant(
+        Caller caller, Operations.Match match, ResourceAttributes wanted, boolean isSelfJoin, boolean isOfExistingPod) {
     private static final String KEY = "gm.access";
 
     /** Whether the request was admitted by a heartbeat key alone. {@link HeartbeatKeyAccess} then checks its body. */

@@ -248,7 +248,7 @@ public class AccessGuard {
         if (match.isEmpty() || !control.authority().orElseThrow().isUnreachable()) {
             return done(refusal.get());
         }
-        return admitByHeartbeatKey(http, match.get(), wanted, refusal);
+        return admitByHeartbeatKey(http, match.get(), wanted, false, refusal);
     }
 
     /**
@@ -265,7 +265,7 @@ public class AccessGuard {
                 ? () -> denyUnavailable(http, Caller.ANONYMOUS, wanted, reason)
                 : unauthenticated;
         return decideOnHeartbeatKey(http, match.get(), wanted).thenCompose(decision -> switch (decision) {
-            case AccessDecision.Allow _ -> admitByHeartbeatKey(http, match.get(), wanted, refusal);
+            case AccessDecision.Allow _ -> admitByHeartbeatKey(http, match.get(), wanted, true, refusal);
             case AccessDecision.Deny _ -> done(unauthenticated.get());
             case AccessDecision.Unknown(String problem) ->
                 fallBackToHeartbeatKey(
@@ -283,10 +283,14 @@ public class AccessGuard {
     }
 
     private CompletableFuture<Verdict> admitByHeartbeatKey(
-            RoutingContext http, Operations.Match match, ResourceAttributes wanted, Supplier<Verdict> refusal) {
+            RoutingContext http,
+            Operations.Match match,
+            ResourceAttributes wanted,
+            boolean isOfExistingPod,
+            Supplier<Verdict> refusal) {
         return authenticateByHeartbeatKey(http, match, wanted)
                 .thenApply(found -> found.map(member -> control.perCaller().tryAcquire(member.id())
-                                ? new Verdict.Admit(new AccessGrant(member, match, wanted, false), "")
+                                ? new Verdict.Admit(new AccessGrant(member, match, wanted, false, isOfExistingPod), "")
                                 : denyRateLimited(http, member, wanted))
                         .orElseGet(refusal));
     }
@@ -302,11 +306,11 @@ public class AccessGuard {
                 && caller.pod()
                         .map(pod -> pod.namespace().equals(wanted.namespace()))
                         .orElse(false)) {
-            return done(new Verdict.Admit(new AccessGrant(caller, match, wanted, true), ""));
+            return done(new Verdict.Admit(new AccessGrant(caller, match, wanted, true, false), ""));
         }
         return decideAll(http, caller, match, wanted).thenCompose(decided -> switch (decided.decision) {
             case AccessDecision.Allow(String reason) ->
-                done(new Verdict.Admit(new AccessGrant(caller, match, wanted, false), reason));
+                done(new Verdict.Admit(new AccessGrant(caller, match, wanted, false, false), reason));
             case AccessDecision.Deny(String reason) ->
                 done(new Verdict.Reject(denyForbidden(http, caller, decided.right, reason)));
             case AccessDecision.Unknown(String reason) ->

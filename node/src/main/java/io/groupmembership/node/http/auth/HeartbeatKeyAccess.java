@@ -24,7 +24,7 @@ import java.util.Set;
  * token, for the few requests that {@link HeartbeatKeyRights} allows.
  *
  * <p>{@link AccessGuard} admits such a request by its path and headers. A resource that changes a member must then call
- * {@link #checkBody}, because only the body shows whether the member merely gives something up.
+ * {@link #checkBody}, because only the body shows whether the key allows the change.
  */
 @ApplicationScoped
 public class HeartbeatKeyAccess {
@@ -108,17 +108,22 @@ public class HeartbeatKeyAccess {
         return AccessGrant.of(http).filter(AccessGrant::isByHeartbeatKey).isPresent();
     }
 
+    /** See {@link AccessGrant#isOfExistingPod}. */
+    public static boolean isOfExistingPod(RoutingContext http) {
+        return AccessGrant.of(http).filter(AccessGrant::isOfExistingPod).isPresent();
+    }
+
     /**
      * Checks a request that was admitted by a heartbeat key. Throws a problem if the signature does not cover its body,
-     * or if it does more than give something up.
+     * or if that asks for more than the key allows.
      */
-    public void checkBody(RoutingContext http, boolean onlyGivesUp) {
+    public void checkBody(RoutingContext http, boolean isAllowed) {
         if (!isByHeartbeatKey(http)) {
             return;
         }
         AccessGrant grant = AccessGrant.of(http).orElseThrow();
         boolean proved = proof(http).orElseThrow().covers(CollectedBody.bytes(http));
-        if (!proved || !onlyGivesUp) {
+        if (!proved || !isAllowed) {
             String reason = proved ? RESTRICTION : CAUSE + ", and the proof is for another body";
             audit.logDenied(http, grant.caller(), grant.wanted(), "unavailable", reason);
             throw Problems.unavailable(reason);
