@@ -91,12 +91,10 @@ class EverydayEventsIT {
                 "the Group has the cause and the remedy",
                 () -> namespace.group(WriterPods.GROUP).toString().contains("ServiceAccount was deleted or recreated"));
         namespace.await(
-                "the heartbeat key does not let the new leader report that its check passes",
+                "the heartbeat key lets the new leader report that its check passes",
                 () -> namespace
-                        .group(WriterPods.GROUP)
-                        .at("/status/reason")
-                        .asText()
-                        .equals("LeaderNotReady"));
+                        .kubectl("get", "endpointslices", "-o", "jsonpath={..endpoints[*].targetRef.name}")
+                        .contains(writers.last().pod()));
         System.out.println(namespace.kubectl("get", "groups", "-o", "wide"));
         writers.measure("a rollout of these pods", writers::rollOut);
     }
