@@ -93,8 +93,13 @@ class EverydayEventsIT {
         namespace.await(
                 "the heartbeat key lets the new leader report that its check passes",
                 () -> namespace
-                        .kubectl("get", "endpointslices", "-o", "jsonpath={..endpoints[*].targetRef.name}")
-                        .contains(writers.last().pod()));
+                        .view("demo", WriterPods.GROUP)
+                        .path("members")
+                        .valueStream()
+                        .anyMatch(member -> member.path("memberId")
+                                        .asText()
+                                        .equals(writers.last().pod())
+                                && member.path("ready").asBoolean(true)));
         System.out.println(namespace.kubectl("get", "groups", "-o", "wide"));
         writers.measure("a rollout of these pods", writers::rollOut);
     }
