@@ -35,6 +35,9 @@ bool read_text(const char *path, char *text, size_t size);
 // Closes all files but the standard ones and this one: Java's own are inherited too. False with errno if that fails.
 bool close_inherited(int kept);
 
+// Replaces a pipe without a reader, or a terminal that has hung up: a script may stop at the first write that fails.
+void discard_closed_output(void);
+
 // Writes a line to standard error. Drops it if nobody reads there.
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
@@ -196,7 +199,42 @@ bool run_reap(struct run *run);
 // When the next signals are due.
 int64_t run_due(const struct run *run);
 
+// ---- stop.c
+
+struct stop {
+    // NULL if there is no stop command
+    const char *program;
+    char **arguments;
+    // whether it has yet to start for the current run
+    bool is_pending;
+    // 0 unless it runs
+    pid_t pid;
+    int exit_code;
+    int64_t kill_at;
+};
+
+// killed_at is when the run first got SIGKILL, or NEVER.
+bool stop_is_due(const struct stop *stop, bool any_left, int64_t killed_at);
+
+void stop_start(struct stop *stop);
+
+// Call this instead of run_reap and run_advance while it has a pid. Returns whether it still runs.
+bool stop_watch(struct stop *stop, struct run *run);
+
+// ---- marker.c
+
+// Records the token and the names of a run that is about to start.
+void marker_write(const char *path, const struct self *self);
+
+// False if no run is recorded.
+bool marker_read(const char *path, struct self *self);
+
+void marker_remove(const char *path);
+
 // ---- probe.c
+
+// A CHECK is a probe that is repeated for ever, whenever the sidecar asks for it.
+enum probe_kind { PROBE, HOOK, CHECK, STANDBY_CHECK };
 
 struct probe {
     // 0 if there is no such probe
@@ -205,7 +243,7 @@ struct probe {
     // the command of the startup probe, if any, and then that of this probe
     char **words;
     int startup_words;
-    bool is_hook;
+    enum probe_kind kind;
 };
 
 // Returns the exit code.
@@ -216,8 +254,19 @@ pid_t probe_start(const struct probe *probe);
 
 // ---- pod.c
 
+// What the launcher of a pod runs besides the command.
+struct extras {
+    struct probe at_start;
+    struct probe hook;
+    struct probe check;
+    struct probe standby_check;
+    struct stop stop;
+    // the path of the marker, if there is a stop command
+    const char *marker;
+};
+
 // Runs the command whenever the member leads. Returns the launcher's exit code.
-int run_in_pod(int port, const char *program, char **arguments, const struct probe *at_start, const struct probe *hook);
+int run_in_pod(int port, const char *program, char **arguments, const struct extras *given);
 
 // ---- machine.c
 

@@ -28,9 +28,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-// a stop command does not wait longer for killed processes: it may be the only way to end them
-#define STOP_COMMAND_AFTER (50 * MILLIS)
-#define STOP_COMMAND_LIMIT (60 * SECONDS)
 #define SURVIVED_AFTER (2 * SECONDS)
 
 static struct run run;
@@ -40,14 +37,7 @@ static int64_t killed_at = NEVER;
 // -1 once the agent is gone
 static int agent;
 
-static struct {
-    // NULL if there is none, or once it has been started
-    char *script;
-    // 0 unless it runs
-    pid_t pid;
-    int exit_code;
-    int64_t kill_at;
-} stop_command;
+static struct stop stop_command;
 
 __attribute__((format(printf, 1, 2))) static void report(const char *format, ...) {
     char message[512];
@@ -86,7 +76,9 @@ static int read_first_message(void) {
         _exit(EXIT_USAGE);
     }
     run.only_first = only_first != 0;
-    stop_command.script = message[length] == '\0' ? NULL : message + length;
+    static char *of_shell[] = {"sh", "-c", NULL, NULL};
+    of_shell[2] = message + length;
+    stop_command = (struct stop){.program = "/bin/sh", .arguments = of_shell, .is_pending = message[length] != '\0'};
     return record;
 }
 
@@ -120,47 +112,6 @@ static void read_messages(void) {
     }
 }
 
-// Replaces a pipe without a reader, or a terminal that has hung up: a script may stop at the first write that fails.
-static void discard_closed_output(void) {
-    for (int file = STDOUT_FILENO; file <= STDERR_FILENO; file++) {
-        struct pollfd output = {.fd = file};
-        if (poll(&output, 1, 0) == 1 && (output.revents & (POLLERR | POLLHUP)) != 0) {
-            int null = open("/dev/null", O_WRONLY);
-            dup2(null, file);
-            close(null);
-        }
-    }
-}
-
-static void start_stop_command(void) {
-    char *arguments[] = {"sh", "-c", stop_command.script, NULL};
-    stop_command.script = NULL;
-    // the input belongs to the command
-    close(STDIN_FILENO);
-    open("/dev/null", O_RDONLY);
-    discard_closed_output();
-    // the reader may also go away later
-    signal(SIGPIPE, SIG_IGN);
-    stop_command.kill_at = now() + STOP_COMMAND_LIMIT;
-    stop_command.pid = processes_start("/bin/sh", arguments, true);
-    stop_command.exit_code = stop_command.pid < 0 ? EXIT_CANNOT_START : NO_EXIT_CODE;
-    stop_command.pid = stop_command.pid < 0 ? 0 : stop_command.pid;
-}
-
-// Returns whether it still runs. Nothing is killed meanwhile, because its processes look like those of the command.
-static bool watch_stop_command(void) {
-    if (stop_command.pid != 0 && now() >= stop_command.kill_at) {
-        stop_command.exit_code = 128 + SIGKILL;
-    } else if (stop_command.pid == 0 || !processes_has_ended(stop_command.pid, &stop_command.exit_code)) {
-        return stop_command.pid != 0;
-    }
-    stop_command.pid = 0;
-    // what it has left behind
-    run.phase = KILLING;
-    run.kill_at = killed_at = now();
-    return false;
-}
-
 static void report_survivors(void) {
     static bool reported;
     if (!reported) {
@@ -174,12 +125,15 @@ static void report_survivors(void) {
 
 // Takes the run towards its end, as far as that is due. Returns when to be called again at the latest.
 static int64_t watch_run(void) {
-    if (watch_stop_command()) {
-        return stop_command.kill_at;
+    if (stop_command.pid != 0) {
+        if (stop_watch(&stop_command, &run)) {
+            return stop_command.kill_at;
+        }
+        killed_at = now();
     }
     bool had_exited = run.exit_code != NO_EXIT_CODE;
     bool any_left = run_reap(&run);
-    if (!any_left && stop_command.script == NULL) {
+    if (!any_left && !stop_command.is_pending) {
         if (agent < 0 && stop_command.exit_code != 0) {
             say("the stop command has failed with code %d: another copy may start while this one runs",
                 stop_command.exit_code);
@@ -191,8 +145,8 @@ static int64_t watch_run(void) {
     if (!had_exited && run.exit_code != NO_EXIT_CODE) {
         report("exited %d", run.exit_code);
     }
-    if (stop_command.script != NULL && (!any_left || now() - STOP_COMMAND_AFTER >= killed_at)) {
-        start_stop_command();
+    if (stop_is_due(&stop_command, any_left, killed_at)) {
+        stop_start(&stop_command);
         return now();
     }
     if (run.phase == RUNNING && now() >= run.terminate_at) {

@@ -25,31 +25,67 @@ static char **take(char **words, int count) {
     return copy;
 }
 
-// Reads --probe or --hook, and PORT PATH N WORD... Returns false if the words are something else.
+// Reads one of the options, and PORT PATH N WORD... Returns false if the words are something else.
 static bool read_probe(char **words, int count, struct probe *probe) {
-    if (count < 4 || (strcmp(words[0], "--probe") != 0 && strcmp(words[0], "--hook") != 0) || port_of(words[1]) == 0
-        || atoi(words[3]) < 0 || atoi(words[3]) > count - 4) {
+    static const char *const options[] = {
+        [PROBE] = "--probe", [HOOK] = "--hook", [CHECK] = "--check", [STANDBY_CHECK] = "--standby-check"};
+    if (count < 4 || port_of(words[1]) == 0 || atoi(words[3]) < 0 || atoi(words[3]) > count - 4) {
         return false;
     }
-    words = take(words, count);
-    *probe = (struct probe){.port = port_of(words[1]), .path = words[2], .words = words + 4,
-                            .startup_words = atoi(words[3]), .is_hook = strcmp(words[0], "--hook") == 0};
+    for (enum probe_kind kind = PROBE; kind <= STANDBY_CHECK; kind++) {
+        if (strcmp(words[0], options[kind]) == 0) {
+            words = take(words, count);
+            *probe = (struct probe){
+                .port = port_of(words[1]), .path = words[2], .words = words + 4, .startup_words = atoi(words[3]), .kind = kind};
+            return true;
+        }
+    }
+    return false;
+}
+
+// Reads the words of one --with. Returns false if they are unknown.
+static bool read_extra(char **words, int count, struct extras *extras) {
+    if (count >= 3 && strcmp(words[0], "--stop-command") == 0) {
+        words = take(words, count);
+        extras->marker = words[1];
+        extras->stop.arguments = words + 2;
+        return true;
+    }
+    struct probe *places[] = {
+        [PROBE] = &extras->at_start, [HOOK] = &extras->hook, [CHECK] = &extras->check, [STANDBY_CHECK] = &extras->standby_check};
+    struct probe probe;
+    if (!read_probe(words, count, &probe)) {
+        return false;
+    }
+    *places[probe.kind] = probe;
     return true;
 }
 
-static int run(int port, char **command, const struct probe *at_start, const struct probe *hook) {
-    // now, so that a roll-out with a wrong command stops before it has replaced the leader
+// Exits if the program is missing. Returns NULL if there is no such command.
+static const char *require_program(char **command) {
+    if (command == NULL || command[0] == NULL) {
+        return NULL;
+    }
     const char *program = processes_find(command[0]);
     if (program == NULL) {
         say("can't start %s: no such program in this container", command[0]);
-        return EXIT_CANNOT_START;
+        exit(EXIT_CANNOT_START);
     }
+    return program;
+}
+
+static int run(int port, char **command, struct extras *extras) {
+    // now, so that a roll-out with a wrong command stops before it has replaced the leader
+    const char *program = require_program(command);
+    extras->stop.program = require_program(extras->stop.arguments);
+    require_program(extras->check.words);
+    require_program(extras->standby_check.words);
     char agent[32];
     snprintf(agent, sizeof agent, "http://127.0.0.1:%d", port);
     if (setenv("GM_AGENT", agent, 1) != 0) {
         fail("can't set the command's environment");
     }
-    return run_in_pod(port, program, command, at_start, hook);
+    return run_in_pod(port, program, command, extras);
 }
 
 // for build --sanitize: the launcher frees nothing before it exits
@@ -64,21 +100,19 @@ int main(int count, char **arguments) {
         }
         return !awaits || await_sidecar(port_of(arguments[count - 1])) ? EXIT_SUCCESS : EXIT_FAILURE;
     }
-    struct probe probe;
     if (count >= 5 && strcmp(arguments[1], "--port") == 0 && port_of(arguments[2]) != 0) {
-        struct probe at_start = {0};
-        struct probe hook = {0};
+        struct extras extras = {0};
         int at = 3;
         while (at + 2 < count && strcmp(arguments[at], "--with") == 0 && atoi(arguments[at + 1]) < count - at - 2
-               && read_probe(arguments + at + 2, atoi(arguments[at + 1]), &probe)) {
-            *(probe.is_hook ? &hook : &at_start) = probe;
+               && read_extra(arguments + at + 2, atoi(arguments[at + 1]), &extras)) {
             at += 2 + atoi(arguments[at + 1]);
         }
         if (at + 1 < count && strcmp(arguments[at], "--") == 0) {
-            return run(port_of(arguments[2]), take(arguments + at + 1, count - at - 1), &at_start, &hook);
+            return run(port_of(arguments[2]), take(arguments + at + 1, count - at - 1), &extras);
         }
     }
-    if (read_probe(arguments + 1, count - 1, &probe)) {
+    struct probe probe;
+    if (read_probe(arguments + 1, count - 1, &probe) && (probe.kind == PROBE || probe.kind == HOOK)) {
         return probe_run(&probe);
     }
     if (count >= 5 && strcmp(arguments[1], "--for-agent") == 0 && strcmp(arguments[3], "--") == 0) {
@@ -91,7 +125,8 @@ int main(int count, char **arguments) {
         supervise(atoi(arguments[2]));
     }
     fputs("Usage: gm-launcher --port PORT -- COMMAND      run COMMAND while the sidecar at 127.0.0.1:PORT leads\n"
-          "         before --, --with N WORD... adds a --probe for each start, or a --hook for each planned stop\n"
+          "         before --, --with N WORD... adds a --probe for each start, a --hook for each planned stop,\n"
+          "         a --check or --standby-check PORT PATH 0 WORD..., or a --stop-command FILE WORD...\n"
           "       gm-launcher --probe PORT PATH N WORD...   probe the command if it runs; N words are for its start\n"
           "       gm-launcher --hook PORT PATH 0 WORD...    run the preStop hook, once for each run\n"
           "       gm-launcher --for-agent FD -- COMMAND   run COMMAND once, for gm join\n"

@@ -4,7 +4,8 @@
 // 2. Its stop begins when the lead goes, or at terminateAt unless an event has moved that. SIGKILL comes a stop time
 //    later, and at killAt at the latest. If the sidecar still names a killAt after the lead has gone, that one counts.
 //    The stop signal then waits for the preStop hook, but only until a stop time before killAt.
-// 3. The promise goes back only when no process is left.
+// 3. The promise goes back only when no process is left, and the stop command has succeeded. If that fails, the container
+//    ends. A container that finds the marker of a run first runs its stop command, and only then connects to the sidecar.
 // 4. The exit code is the command's only if it led until it exited or the container was stopped. Otherwise a Job would
 //    count a command that never ran, or that lost the lead halfway, as a success.
 //
@@ -17,6 +18,9 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+// The delay before a checker is replaced that something else has ended.
+#define REPLACE_CHECKER_AFTER (1 * SECONDS)
 
 // The current run, or the last one.
 static struct run run;
@@ -31,6 +35,15 @@ static int64_t stop_time;
 // The child that repeats the probes until the command is ready, or that runs the hook; or 0.
 static pid_t helper;
 
+// The child that runs the check of a run, or that of a standby; or 0.
+static pid_t checker;
+static int64_t next_checker_at;
+
+static struct extras extras;
+
+// When the run first got SIGKILL.
+static int64_t killed_at = NEVER;
+
 static struct self self;
 
 // Whether to exit as soon as no process is left.
@@ -39,13 +52,66 @@ static bool ending;
 // The signal that ended the launcher while the command did not lead, or 0.
 static int ended_by;
 
-static void start(const char *program, char **arguments) {
-    char token[24];
-    snprintf(token, sizeof token, "%" PRId64, self.token);
-    if (setenv("GM_FENCING_TOKEN", token, 1) != 0 || setenv("GM_NAMESPACE", self.namespace, 1) != 0
-        || setenv("GM_GROUP", self.group, 1) != 0 || setenv("GM_MEMBER_ID", self.member_id, 1) != 0) {
+static void set_names(const struct self *member) {
+    if (setenv("GM_NAMESPACE", member->namespace, 1) != 0 || setenv("GM_GROUP", member->group, 1) != 0
+        || setenv("GM_MEMBER_ID", member->member_id, 1) != 0) {
         fail("can't set the command's environment");
     }
+}
+
+// Sets the variables of a run, which its stop command gets too.
+static void set_variables(const struct self *member) {
+    char token[24];
+    snprintf(token, sizeof token, "%" PRId64, member->token);
+    if (setenv("GM_FENCING_TOKEN", token, 1) != 0) {
+        fail("can't set the command's environment");
+    }
+    set_names(member);
+}
+
+// Call this after each run_reap, so that the pid can't belong to another process.
+static void notice_end_of(pid_t *child) {
+    siginfo_t info;
+    if (*child != 0 && waitid(P_PID, (id_t)*child, &info, WEXITED | WNOHANG | WNOWAIT) != 0) {
+        *child = 0;
+    }
+}
+
+static void kill_child(pid_t *child) {
+    if (*child != 0) {
+        kill(*child, SIGKILL);
+        *child = 0;
+    }
+}
+
+static void end_checker(void) {
+    kill_child(&checker);
+    next_checker_at = 0;
+}
+
+// Starts the checker that the phase needs, unless it runs. Returns when to be called again at the latest.
+static int64_t keep_checker(void) {
+    const struct probe *check = run.phase == STANDBY ? &extras.standby_check : &extras.check;
+    // the first event has the member's names
+    if (checker != 0 || check->port == 0 || run.phase >= TERMINATING || self.group[0] == '\0') {
+        return NEVER;
+    }
+    if (now() >= next_checker_at) {
+        set_names(&self);
+        checker = probe_start(check);
+        next_checker_at = now() + REPLACE_CHECKER_AFTER;
+    }
+    return checker == 0 ? next_checker_at : NEVER;
+}
+
+static void start(const char *program, char **arguments) {
+    end_checker();
+    set_variables(&self);
+    if (extras.marker != NULL) {
+        marker_write(extras.marker, &self);
+        extras.stop.is_pending = true;
+    }
+    killed_at = NEVER;
     run_token = self.token;
     has_grace = false;
     run.stop_signal = self.stop_signal == 0 ? SIGTERM : self.stop_signal;
@@ -62,34 +128,20 @@ static void start(const char *program, char **arguments) {
 // 0 unless the sidecar holds the lead for a run that is being stopped.
 static int64_t grace_ends(void) { return !self.leader && self.token == run_token ? self.kill_at : 0; }
 
-// Call this after each run_reap, so that the helper's pid can't belong to another process.
-static void notice_end_of_helper(void) {
-    siginfo_t info;
-    if (helper != 0 && waitid(P_PID, (id_t)helper, &info, WEXITED | WNOHANG | WNOWAIT) != 0) {
-        helper = 0;
-    }
-}
-
-static void kill_helper(void) {
-    if (helper != 0) {
-        kill(helper, SIGKILL);
-        helper = 0;
-    }
-}
-
 static void send_stop_signal(void) {
-    kill_helper();
+    kill_child(&helper);
+    end_checker();
     run_stop(&run);
     if (run.forbidden) {
         say("may not signal a process of another user: give the container the capability KILL");
     }
 }
 
-static void terminate(const char *why, const struct probe *hook) {
+static void terminate(const char *why) {
     stop_time = run.kill_at - run.terminate_at;
     run.kill_at = has_grace ? grace_ends() : earlier(run.kill_at, now() + stop_time);
-    kill_helper();
-    helper = has_grace && !ending ? probe_start(hook) : 0;
+    kill_child(&helper);
+    helper = has_grace && !ending ? probe_start(&extras.hook) : 0;
     if (helper == 0) {
         send_stop_signal();
     } else {
@@ -111,7 +163,7 @@ static void await_hook(void) {
     }
 }
 
-static void continue_or_terminate(const struct probe *hook) {
+static void continue_or_terminate(void) {
     bool leads = self.leader && self.token == run_token;
     if (leads) {
         run.terminate_at = self.terminate_at;
@@ -121,21 +173,39 @@ static void continue_or_terminate(const struct probe *hook) {
         char why[48];
         snprintf(why, sizeof why, "the command has exited with code %d", run.exit_code);
         ending = true;
-        terminate(why, hook);
+        terminate(why);
     } else if (!leads) {
         has_grace = grace_ends() != 0;
-        terminate("the member no longer leads", hook);
+        terminate("the member no longer leads");
     } else if (now() >= run.terminate_at) {
-        terminate("the lease was not renewed in time", hook);
+        terminate("the lease was not renewed in time");
     }
 }
 
+// Call this when no process is left.
+static void end_run(void) {
+    if (extras.stop.exit_code != 0) {
+        say("the stop command has failed with code %d: the container ends, and the next member waits for the lease",
+            extras.stop.exit_code);
+        exit(EXIT_FAILURE);
+    }
+    if (extras.marker != NULL) {
+        marker_remove(extras.marker);
+    }
+    run.phase = STANDBY;
+    say("stopped %s token %" PRId64, self.member_id, run_token);
+}
+
 // Takes the run towards its end, as far as that is due.
-static void watch_run(const struct probe *hook) {
+static void watch_run(void) {
+    if (extras.stop.pid != 0 && stop_watch(&extras.stop, &run)) {
+        return;
+    }
     bool any_left = run_reap(&run);
-    notice_end_of_helper();
+    notice_end_of(&helper);
+    notice_end_of(&checker);
     if (run.phase == RUNNING) {
-        continue_or_terminate(hook);
+        continue_or_terminate();
     }
     if (run.phase == IN_HOOK) {
         await_hook();
@@ -143,9 +213,14 @@ static void watch_run(const struct probe *hook) {
     if (run.phase != TERMINATING && run.phase != KILLING) {
         return;
     }
+    if (stop_is_due(&extras.stop, any_left, killed_at)) {
+        stop_start(&extras.stop);
+    }
+    if (extras.stop.pid != 0) {
+        return;
+    }
     if (!any_left) {
-        run.phase = STANDBY;
-        say("stopped %s token %" PRId64, self.member_id, run_token);
+        end_run();
         return;
     }
     bool was_killed = run.phase == KILLING;
@@ -158,9 +233,13 @@ static void watch_run(const struct probe *hook) {
         exit(EXIT_STOPPED);
     }
     if (run.phase == KILLING && !was_killed) {
+        killed_at = now();
         say("killed what was left of the command after the stop time");
     }
 }
+
+// When to call watch_run again at the latest.
+static int64_t watch_due(void) { return extras.stop.pid != 0 ? extras.stop.kill_at : run_due(&run); }
 
 // An image may name any signal as its STOPSIGNAL. The container runtime sends it from outside the process namespace.
 static bool asks_to_end(const struct signalfd_siginfo *info) {
@@ -201,8 +280,29 @@ static int finish(int exit_code) {
     return exit_code;
 }
 
-int run_in_pod(int port, const char *program, char **arguments, const struct probe *at_start, const struct probe *hook) {
+// Runs the stop command of a run that an earlier container has begun.
+static void complete_earlier_run(int signals) {
+    if (extras.marker == NULL || !marker_read(extras.marker, &self)) {
+        return;
+    }
+    say("the container has ended before the stop command of token %" PRId64 " succeeded: running it now", self.token);
+    set_variables(&self);
+    run_token = self.token;
+    run.phase = KILLING;
+    stop_start(&extras.stop);
+    const struct pollfd none[2] = {{.fd = -1}, {.fd = -1}};
+    for (watch_run(); run.phase != STANDBY; watch_run()) {
+        events_await(signals, none, watch_due());
+        pass_signal(signals);
+    }
+    self = (struct self){0};
+    run_token = 0;
+}
+
+int run_in_pod(int port, const char *program, char **arguments, const struct extras *given) {
+    extras = *given;
     int signals = events_open();
+    complete_earlier_run(signals);
     reader_init(port);
     say("standing by: %s starts when this pod leads its group", arguments[0]);
     while (true) {
@@ -211,7 +311,7 @@ int run_in_pod(int port, const char *program, char **arguments, const struct pro
             return finish(final_exit_code());
         }
         reader_follow(&self);
-        watch_run(hook);
+        watch_run();
         if (run.phase == STANDBY && ending) {
             return finish(final_exit_code());
         }
@@ -226,14 +326,15 @@ int run_in_pod(int port, const char *program, char **arguments, const struct pro
         }
         if (run.phase == STANDBY && self.leader && self.token > run_token && now() < self.terminate_at) {
             start(program, arguments);
-            helper = probe_start(at_start);
+            helper = probe_start(&extras.at_start);
         } else if (run.phase != RUNNING && self.leader && self.token <= run_token) {
             reader_resign(self.token);
         } else if (run.phase == STANDBY && self.receipt[0] != '\0') {
             reader_acknowledge(self.receipt);
         }
+        int64_t due = earlier(keep_checker(), watch_due());
         struct pollfd sockets[2];
-        int64_t due = reader_poll(sockets);
-        events_await(signals, sockets, earlier(due, run_due(&run)));
+        due = earlier(due, reader_poll(sockets));
+        events_await(signals, sockets, due);
     }
 }

@@ -96,3 +96,14 @@ bool close_inherited(int kept) {
     closedir(open);
     return true;
 }
+
+void discard_closed_output(void) {
+    for (int file = STDOUT_FILENO; file <= STDERR_FILENO; file++) {
+        struct pollfd output = {.fd = file};
+        if (poll(&output, 1, 0) == 1 && (output.revents & (POLLERR | POLLHUP)) != 0) {
+            int null = open("/dev/null", O_WRONLY);
+            dup2(null, file);
+            close(null);
+        }
+    }
+}

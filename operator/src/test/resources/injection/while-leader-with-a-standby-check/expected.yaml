@@ -71,6 +71,18 @@
     name: groupmembership-launcher
     readOnly: false
 - op: add
+  path: /spec/initContainers/0/readinessProbe
+  value:
+    failureThreshold: 3
+    httpGet:
+      httpHeaders:
+      - name: GM-Standby
+        value: fit
+      path: /healthz
+      port: 7118
+    periodSeconds: 1
+    timeoutSeconds: 2
+- op: add
   path: /spec/volumes/1
   value:
     emptyDir:

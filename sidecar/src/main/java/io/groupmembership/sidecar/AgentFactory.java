@@ -12,6 +12,7 @@ import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.protocol.tls.TlsFiles;
 import io.groupmembership.sidecar.check.ApplicationHeartbeats;
 import io.groupmembership.sidecar.check.CheckOptions;
+import io.groupmembership.sidecar.check.LauncherCheck;
 import io.groupmembership.sidecar.check.Probe;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
@@ -52,6 +53,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -182,28 +184,37 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         return new CommandSpec(options.command(), environment(), options.stop());
     }
 
-    Optional<WorkerThread> startHealthCheck() throws TlsException {
-        return startCheck("check", options.check(), AgentState::healthCheck);
-    }
-
-    Optional<WorkerThread> startStandbyCheck() throws TlsException {
-        return startCheck("standby check", options.standbyCheck(), AgentState::standbyCheck);
-    }
-
-    /** Starts a check, if it is set, on a thread of its own, so that heartbeats never wait for it. */
-    private Optional<WorkerThread> startCheck(
-            String name, Optional<CheckOptions> given, Function<AgentState, ScheduledCheck> rules) throws TlsException {
-        if (given.isEmpty()) {
-            return Optional.empty();
+    /** Creates the probes of the checks that are set, by the names of their options. */
+    Map<String, Probe> createChecks() throws TlsException {
+        Map<String, Probe> probes = new HashMap<>();
+        if (options.check().isPresent()) {
+            probes.put("check", Probe.of(options.check().get().target(), environment(), errors));
         }
-        CheckOptions check = given.get();
-        Probe probe = Probe.of(check.target(), environment(), errors);
-        return Optional.of(new WorkerThread(name, () -> {
+        if (options.standbyCheck().isPresent()) {
+            probes.put("standby-check", Probe.of(options.standbyCheck().get().target(), environment(), errors));
+        }
+        return probes;
+    }
+
+    Optional<WorkerThread> startHealthCheck(Map<String, Probe> probes) {
+        return options.check().map(check -> startCheck("check", check, probes, AgentState::healthCheck));
+    }
+
+    Optional<WorkerThread> startStandbyCheck(Map<String, Probe> probes) {
+        return options.standbyCheck()
+                .map(check -> startCheck("standby-check", check, probes, AgentState::standbyCheck));
+    }
+
+    /** Starts a check on a thread of its own, so that heartbeats never wait for it. */
+    private WorkerThread startCheck(
+            String name, CheckOptions check, Map<String, Probe> probes, Function<AgentState, ScheduledCheck> rules) {
+        Probe probe = Objects.requireNonNull(probes.get(name));
+        return new WorkerThread(name, () -> {
             ScheduledCheck due =
                     state.await(agent -> Optional.of(rules.apply(agent)).filter(ScheduledCheck::startIfDue));
             Optional<String> failure = probe.failure(check.timeout());
             state.update(_ -> due.onResult(failure));
-        }));
+        });
     }
 
     private Map<String, String> environment() {
@@ -239,8 +250,15 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
         return startServer("--probe-listen", place, at -> new ProbeApi(at, state));
     }
 
-    Optional<ForwardedProbes> startForwardedProbes() throws IOException {
-        return startServer("GM_FORWARD_PORT", options.pod().forwardAt(), at -> new ForwardedProbes(at, state, errors));
+    Optional<ForwardedProbes> startForwardedProbes(Map<String, Probe> probes) throws IOException {
+        Map<String, LauncherCheck> checks = new HashMap<>();
+        probes.forEach((name, probe) -> {
+            if (probe instanceof LauncherCheck check) {
+                checks.put("/checks/" + name, check);
+            }
+        });
+        return startServer(
+                "GM_FORWARD_PORT", options.pod().forwardAt(), at -> new ForwardedProbes(at, state, checks, errors));
     }
 
     Optional<WorkerThread> startCertificateWarning() {

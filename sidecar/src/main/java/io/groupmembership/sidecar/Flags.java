@@ -80,6 +80,9 @@ final class Flags {
           --hold DURATION               with --or-skip: keep the lead at least this
                                         long, so that late machines skip the job too
                                         (default: 30s; 0s for none)
+          --launcher-runs NAME[,NAME]   set by the webhook: which of check,
+                                        standby-check and stop-command are commands
+                                        that the launcher of a pod runs
 
         Once for each shard (see gm shards):
           --per-shard                   start the COMMAND for each shard of the member,

@@ -4,6 +4,7 @@ import io.groupmembership.protocol.Variables;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.clock.ThisMachine;
 import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.sidecar.check.Probe;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeTransport;
 import io.groupmembership.sidecar.command.SignalRelay;
@@ -146,11 +147,12 @@ public final class Main {
         Optional<WorkerThread> certificateWarning = factory.startCertificateWarning();
         Optional<PodPromiseStore> promises = factory.recordPodPromises();
         try {
-            checker = factory.startHealthCheck();
-            standbyChecker = factory.startStandbyCheck();
+            Map<String, Probe> checks = factory.createChecks();
+            checker = factory.startHealthCheck(checks);
+            standbyChecker = factory.startStandbyCheck(checks);
             localApi = factory.startLocalApi();
             probeApi = factory.startProbeApi();
-            forwarded = factory.startForwardedProbes();
+            forwarded = factory.startForwardedProbes(checks);
             return new CommandLoop(state, factory.commandSpec(), factory.startSupervisor(arguments), lines, errors)
                     .run(factory::runMembership);
         } catch (TlsException e) {

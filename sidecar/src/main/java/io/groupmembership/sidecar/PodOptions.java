@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * What the webhook sets for a pod that runs its command only while it leads. These variables have no options.
  *
- * @param forwardAt where to serve the probes; empty if there are none
+ * @param forwardAt where to serve the probes, hooks and checks; empty if there are none
  */
 record PodOptions(
         int launchers,
@@ -53,7 +53,7 @@ record PodOptions(
             variable = "GM_FORWARD_HOOKS";
             hooks = environment.containsKey(variable) ? ProbeJson.read(environment.get(variable), host) : List.of();
             variable = "GM_FORWARD_PORT";
-            if (!probes.isEmpty() || !hooks.isEmpty()) {
+            if (!probes.isEmpty() || !hooks.isEmpty() || environment.containsKey(variable)) {
                 forwardAt = Optional.of(HostPort.parse(host + ":" + environment.get(variable)));
             }
             variable = "GM_TRIAL";

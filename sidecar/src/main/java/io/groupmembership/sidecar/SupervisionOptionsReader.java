@@ -36,6 +36,7 @@ record SupervisionOptionsReader(OptionsReader given) {
             Set.of("docker", "docker-compose", "podman", "podman-compose", "nerdctl");
     private static final Set<String> CONTAINER_STARTS = Set.of("run", "start", "exec", "up");
 
+    private static final Set<String> LAUNCHER_COMMANDS = Set.of("check", "standby-check", "stop-command");
     /** The scheme, the host with its port, and the rest. */
     private static final Pattern URL = Pattern.compile("(\\w+)://([^/?#]*)(.*)", Pattern.DOTALL);
 
@@ -99,7 +100,12 @@ record SupervisionOptionsReader(OptionsReader given) {
         if (words.isEmpty()) {
             refuseWithout("a command after --", "--stop-command");
         }
-        Optional<String> command = Optional.ofNullable(given.value("--stop-command"));
+        if (!words.isEmpty() || !given.isSet("--while-leader")) {
+            refuseWithout("the sidecar of a while-leader pod", "--launcher-runs");
+        }
+        Optional<String> command = isRunByLauncher("--stop-command")
+                ? Optional.of("the one that the launcher knows")
+                : Optional.ofNullable(given.value("--stop-command"));
         if (command.filter(text -> text.isBlank() || text.length() > STOP_COMMAND_CHARACTERS)
                 .isPresent()) {
             throw new UsageException("--stop-command: must have 1 to " + STOP_COMMAND_CHARACTERS + " characters");
@@ -173,11 +179,22 @@ record SupervisionOptionsReader(OptionsReader given) {
             throw new UsageException("--check-interval: must be at least " + MIN_INTERVAL.toMillis() + "ms");
         }
         return Optional.of(new CheckOptions(
-                target(flag, text.strip()),
+                isRunByLauncher(flag) ? new Target.InLauncher() : target(flag, text.strip()),
                 interval,
                 duration("--check-timeout", Duration.ofSeconds(2)),
                 failures(),
                 duration("--check-start", Duration.ofSeconds(30))));
+    }
+
+    /** Whether this option stands for a command in the application's container. */
+    private boolean isRunByLauncher(String flag) throws UsageException {
+        String text = given.value("--launcher-runs");
+        List<String> names = text == null ? List.of() : List.of(text.split(",", -1));
+        if (!LAUNCHER_COMMANDS.containsAll(names)) {
+            throw new UsageException("--launcher-runs: must list check, standby-check or stop-command, not '"
+                    + OptionsReader.printable(String.valueOf(text)) + "'");
+        }
+        return names.contains(flag.substring("--".length()));
     }
 
     private Target target(String flag, String text) throws UsageException {

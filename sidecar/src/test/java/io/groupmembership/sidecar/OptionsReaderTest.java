@@ -416,6 +416,7 @@ class OptionsReaderTest {
                 "g --check http://n --check-host n:1        | --check-host: must be a host name",
                 "g --check true --check-failures 0          | --check-failures: must be a number from 1 to 100",
                 "g --check true --check-interval 1ms        | --check-interval: must be at least 50ms",
+                "g --while-leader --launcher-runs check -- x | --launcher-runs: requires the sidecar of a while-leader pod",
                 "g --standby-check true                     | --standby-check: requires --while-leader",
                 "g --while-leader --standby-check n:1 -- x  | --standby-check: must be a command, or begin with http://",
                 "g --while-leader --or-skip --standby-check true -- x | --standby-check: can't be combined with --or-skip",

@@ -64,6 +64,14 @@ final class EvidenceDecision {
         REQUIRED
     }
 
+    /**
+     * Whether the end of the pod's containers is the end of its work. With a stop command, the work lives elsewhere, and
+     * only the sidecar knows whether that command has succeeded.
+     */
+    static boolean endsWithContainers(PodInfo pod) {
+        return !pod.lead().hasStopCommand();
+    }
+
     /** The end of a member whose pod was deleted; empty until all containers have ended. */
     static Optional<Termination> deleted(PodInfo pod, MirroredMember member) {
         boolean over = pod.status().terminating()

@@ -102,6 +102,9 @@ public final class EvidenceReporter implements AutoCloseable {
 
     /** The end of the observed incarnation, if this observation proves it. */
     private Optional<EvidenceDecision.Termination> observe(PodInfo pod, Optional<MirroredMember> member) {
+        if (!EvidenceDecision.endsWithContainers(pod)) {
+            return Optional.empty();
+        }
         if (pod.status().terminating()) {
             return member.filter(one -> one.incarnation() > reportedIncarnations.getOrDefault(pod.uid(), 0L))
                     .flatMap(one -> EvidenceDecision.deleted(pod, one));

@@ -105,6 +105,7 @@ public record PodInfo(
             Duration startTimeout,
             boolean handsOverIfUnready,
             boolean hasHook,
+            boolean hasStopCommand,
             String deletionCost) {
         /** Most pods share this instance, which saves memory. */
         public static final LeadInfo NONE = new LeadInfo(
@@ -117,6 +118,7 @@ public record PodInfo(
                 0,
                 List.of(),
                 Duration.ZERO,
+                false,
                 false,
                 false,
                 "");

@@ -25,5 +25,8 @@ public record CheckOptions(Target target, Duration interval, Duration timeout, i
 
         /** A shell command, which passes with an exit code of 0. */
         record Command(String script) implements Target {}
+
+        /** A command that the launcher of a pod knows, and runs in the application's container. */
+        record InLauncher() implements Target {}
     }
 }

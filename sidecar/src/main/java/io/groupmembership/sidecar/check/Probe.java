@@ -40,6 +40,7 @@ public interface Probe {
         return switch (target) {
             case Target.Tcp tcp -> tcp(tcp.place());
             case Target.Command command -> timeout -> command(command.script(), environment, timeout);
+            case Target.InLauncher _ -> new LauncherCheck();
             case Target.Http http -> {
                 NodeTransport transport = http.tls()
                         ? NodeTransport.toApplication(http.ca(), e -> errors.warnThrottled(ErrorLog.describe(e)))

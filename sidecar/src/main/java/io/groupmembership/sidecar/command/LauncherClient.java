@@ -128,8 +128,8 @@ final class LauncherClient implements CommandRun.Launcher {
                     : ofStopCommand(ChildProcesses.runScript(
                                     IGNORE_SIGPIPE + script.get(),
                                     spec.environment(),
-                                    CommandRun.STOP_COMMAND_TIMEOUT,
-                                    CommandRun.STOP_COMMAND_TIMEOUT)
+                                    StopMethod.COMMAND_TIMEOUT,
+                                    StopMethod.COMMAND_TIMEOUT)
                             .orElse(CommandRun.KILLED));
             return survivors.isEmpty()
                     ? failure

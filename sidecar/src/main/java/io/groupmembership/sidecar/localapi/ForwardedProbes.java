@@ -1,6 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
 import io.groupmembership.sidecar.check.KubeletProbe;
+import io.groupmembership.sidecar.check.LauncherCheck;
 import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.member.LockedAgentState;
 import io.groupmembership.sidecar.member.WorkerThread;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +28,7 @@ import java.util.regex.Pattern;
  *
  * <p>The kubelet calls the pod's address. The launcher calls loopback, and only there may results of commands be
  * reported. It also asks there which commands to try at a {@code start}, and whether to run the {@code prestop} hook.
+ * At {@code /checks/NAME}, it waits until it should run the command of a check.
  */
 public final class ForwardedProbes implements Closeable {
     private static final Pattern PATH = Pattern.compile("/probes/([a-z0-9-]+)/(liveness|readiness|start|prestop)");
@@ -33,16 +36,22 @@ public final class ForwardedProbes implements Closeable {
             Pattern.compile("([0-9]{1,18})\\.(STARTUP|LIVENESS|READINESS|PRESTOP)&([0-9]{1,3})");
     private static final int MAX_CONNECTIONS = 32;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final int TIMED_OUT = 124;
+    private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Pattern CHECK_RESULT = Pattern.compile("([0-9]{1,18})&([0-9]{1,3})");
 
     private final LockedAgentState state;
     private final ErrorLog errors;
+    private final Map<String, LauncherCheck> checks;
     private final List<HttpListener> listeners = new ArrayList<>();
     private final WorkerThread eager;
 
-    public ForwardedProbes(InetSocketAddress address, LockedAgentState state, ErrorLog errors) throws IOException {
+    /** @param checks those that the launcher runs, by their paths */
+    public ForwardedProbes(
+            InetSocketAddress address, LockedAgentState state, Map<String, LauncherCheck> checks, ErrorLog errors)
+            throws IOException {
         this.state = state;
         this.errors = errors;
+        this.checks = Map.copyOf(checks);
         InetSocketAddress own = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), address.getPort());
         listeners.add(new HttpListener(
                 address, MAX_CONNECTIONS, RESPONSE_TIMEOUT, (request, response) -> serve(request, response, false)));
@@ -56,6 +65,11 @@ public final class ForwardedProbes implements Closeable {
         Matcher path = PATH.matcher(request.path());
         Optional<PodProbes.Step> step = Optional.empty();
         boolean isTrusted = isLauncher && !request.isFromWebPage();
+        LauncherCheck check = checks.get(request.path());
+        if (check != null && isTrusted) {
+            serveCheck(check, request, response);
+            return;
+        }
         if (path.matches() && request.method().equals("GET")) {
             step = state.apply(agent -> onRequest(agent, path.group(1), path.group(2), isTrusted));
         } else if (path.matches() && isTrusted) {
@@ -76,7 +90,7 @@ public final class ForwardedProbes implements Closeable {
                         "text/plain",
                         "run " + token + "." + probe.kind()
                                 + (probe.kind() == DeclaredProbe.Kind.STARTUP ? " 1 " : " 0 ")
-                                + probe.timeout().toSeconds() + "\n");
+                                + probe.timeout().toMillis() + "\n");
             case PodProbes.Attempt attempt -> {
                 response.setTimeout(attempt.probe().timeout().plus(RESPONSE_TIMEOUT));
                 try {
@@ -85,6 +99,28 @@ public final class ForwardedProbes implements Closeable {
                     Thread.currentThread().interrupt();
                 }
             }
+        }
+    }
+
+    private static void serveCheck(LauncherCheck check, HttpListener.Request request, ResponseWriter response)
+            throws IOException {
+        Matcher result = CHECK_RESULT.matcher(request.query());
+        if (request.method().equals("POST") && result.matches()) {
+            check.onResult(Long.parseLong(result.group(1)), Integer.parseInt(result.group(2)));
+            response.send(200, "text/plain", "ok\n");
+            return;
+        }
+        response.setTimeout(ORDER_TIMEOUT.plus(RESPONSE_TIMEOUT));
+        try {
+            Optional<LauncherCheck.Order> order = check.awaitOrder(ORDER_TIMEOUT);
+            response.send(
+                    order.isPresent() ? 202 : 425,
+                    "text/plain",
+                    order.map(one -> "run " + one.ticket() + " 0 "
+                                    + one.timeout().toMillis() + "\n")
+                            .orElse("ask again\n"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -113,7 +149,7 @@ public final class ForwardedProbes implements Closeable {
         DeclaredProbe.Kind kind = DeclaredProbe.Kind.valueOf(result.group(2));
         boolean isHook = kind == DeclaredProbe.Kind.PRESTOP;
         Optional<String> failure = Optional.of((isHook ? "the hook's" : "the probe's") + " command "
-                        + (code == TIMED_OUT ? "has timed out" : "exited with " + code))
+                        + (code == LauncherCheck.TIMED_OUT ? "has timed out" : "exited with " + code))
                 .filter(_ -> code != 0);
         return state.apply(agent ->
                         isHook ? agent.hooks().find(container) : agent.probes().find(container, kind))

@@ -19,6 +19,13 @@ import java.util.Optional;
 public final class ProbeApi implements Closeable {
     static final List<String> PATHS = List.of("/healthz", "/readyz", "/serving", "/leader");
 
+    /**
+     * With this header, a probe passes only if the member has joined, and is fit or works as the leader. With the value
+     * {@code fit}, it need not be a member any more. This is not in the query, because sidecars of 0.6.0 would then
+     * ignore the trial too.
+     */
+    private static final String STANDBY_HEADER = "GM-Standby";
+
     private static final int MAX_CONNECTIONS = 16;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -69,6 +76,7 @@ public final class ProbeApi implements Closeable {
             response.omitBody();
         }
         MemberState memberState = state.snapshot().state();
+        Optional<String> standby = request.header(STANDBY_HEADER);
         if (!PATHS.contains(request.path())) {
             response.refuse(404, "not-found", "this path does not exist: try " + String.join(", ", PATHS));
         } else if (request.query().equals("trial=passed")
@@ -77,7 +85,14 @@ public final class ProbeApi implements Closeable {
         } else if (request.query().equals("ports=open")
                 && !state.apply(agent -> agent.lifecycle().hasAddress())) {
             response.refuse(503, "starting", "the heartbeat port is not open yet");
-        } else if (request.path().equals("/healthz")) {
+        } else if (standby.isPresent()
+                && !state.apply(agent -> agent.standbyCheck().isFitOrWorking())) {
+            response.refuse(503, "unfit", "the standby check does not pass");
+        } else if (standby.isPresent()
+                && state.apply(agent -> agent.member().hasBeenMember())
+                && standby.get().equals("fit")) {
+            response.send(200, "text/plain", "fit\n");
+        } else if (request.path().equals("/healthz") && standby.isEmpty()) {
             response.send(200, "text/plain", "ok\n");
         } else if (memberState != MemberState.MEMBER) {
             Optional<String> refusal = state.apply(agent -> agent.lifecycle().refusal());

@@ -37,6 +37,7 @@ import io.groupmembership.sidecar.rules.promise.CommandDeadline;
 import io.groupmembership.sidecar.rules.promise.Lending;
 import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.reader.JobLocks;
+import io.groupmembership.sidecar.rules.reader.PodStopCommand;
 import io.groupmembership.sidecar.rules.timing.StreamLag;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -196,6 +197,11 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
             @Override
             protected StandbyCheck standbyCheck(AgentContext context, BooleanSupplier hasRuns) {
                 return rules.standbyCheck(context, hasRuns);
+            }
+
+            @Override
+            protected PodStopCommand podStopCommand(AgentContext context) {
+                return rules.podStopCommand(context);
             }
 
             @Override
@@ -409,6 +415,11 @@ class Agent extends Client implements MemberLifecycle.Network, AgentLog {
     /** Whether a node can check its right to this request. */
     boolean isAuthorized(Node node, Command command) {
         return true;
+    }
+
+    /** What a node makes of a request to revoke the member that does not say that its work goes on. */
+    Command revocationOf(OptionalLong incarnation) {
+        return new Command.Revoke(group, memberId, incarnation);
     }
 
     /** What a node does with a request of this agent. */

@@ -344,7 +344,8 @@ final class AgentCalls {
         Command command = switch (action.request().kind()) {
             case WITHDRAW -> new Command.Withdraw(agent.group, agent.memberId, self.instance());
             case LEAVE -> new Command.Leave(agent.group, agent.memberId, incarnation);
-            case REVOKE, REVOKE_RUNNING -> new Command.Revoke(agent.group, agent.memberId, incarnation);
+            case REVOKE -> agent.revocationOf(incarnation);
+            case REVOKE_RUNNING -> new Command.Revoke(agent.group, agent.memberId, incarnation);
             case DRAIN -> amend(self.incarnation(), new Amendment.Drained(true));
         };
         Runnable _ = call(

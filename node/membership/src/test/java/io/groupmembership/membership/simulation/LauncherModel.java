@@ -197,7 +197,10 @@ final class LauncherModel implements CommandRun.Launcher, LeaderProcess {
         childLives = otherLives;
         if (!firstLives && !otherLives) {
             whenEnded.forEach(Runnable::run);
-            if (agent.options.stop().command().isPresent() && agent.supervisor.alive && !stopCommandFails) {
+            if (agent.options.stop().command().isPresent()
+                    && !agent.isPod()
+                    && agent.supervisor.alive
+                    && !stopCommandFails) {
                 report(status.exited(1));
                 simulation.stopCommands.run(this, succeeded -> {
                     whenOver.accept(succeeded);

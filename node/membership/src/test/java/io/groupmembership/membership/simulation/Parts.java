@@ -35,6 +35,7 @@ import io.groupmembership.sidecar.rules.promise.CommandDeadline;
 import io.groupmembership.sidecar.rules.promise.Ownership;
 import io.groupmembership.sidecar.rules.promise.Promises;
 import io.groupmembership.sidecar.rules.reader.JobLocks;
+import io.groupmembership.sidecar.rules.reader.PodStopCommand;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import io.groupmembership.sidecar.rules.timing.StreamLag;
 import java.time.Duration;
@@ -117,6 +118,10 @@ class Parts implements SimulatedState.Mutation {
 
     boolean joinsAsUnfit() {
         return true;
+    }
+
+    PodStopCommand podStopCommand(AgentContext context) {
+        return new PodStopCommand(context);
     }
 
     StandbyCheck standbyCheck(AgentContext context, BooleanSupplier hasRuns) {

@@ -31,6 +31,7 @@ final class Pod {
     final String name;
     final PodRules rules;
     final Clock clock;
+    final WorkElsewhere work;
     private final Simulation simulation;
     private final World world;
     private boolean labelled;
@@ -67,6 +68,7 @@ final class Pod {
         this.labelled = labelled;
         this.seen = now();
         this.clock = simulation.memberClock();
+        this.work = new WorkElsewhere(simulation, this);
         this.agent = newAgent();
         // in a plan for liveness, only the agent's applications ask
         if (!simulation.plan.checksLiveness()) {
@@ -128,6 +130,9 @@ final class Pod {
             startedNanos = clockNow();
             incarnation = 0;
             world.trace(() -> "run " + run + " of " + name + " begins");
+            if (rules.stopsAtRestart()) {
+                work.stop();
+            }
             if (agent.alive || !simulation.plan.checksLiveness()) {
                 agent.startApplication();
             }
@@ -149,6 +154,7 @@ final class Pod {
             endedSeconds = clockNow() / World.SECOND;
             incarnation = 0;
             world.trace(() -> "run " + run + " of " + name + " ends");
+            work.onContainerEnded();
             agents.forEach(Agent::endApplication);
         }
     }
@@ -196,6 +202,10 @@ final class Pod {
                 .answer()
                 .orElseThrow()
                 .self();
+    }
+
+    PodAgent agent() {
+        return agent;
     }
 
     long incarnation() {
@@ -297,7 +307,7 @@ final class Pod {
     }
 
     private void notifyNodes() {
-        if (!operatorAway) {
+        if (!operatorAway && rules.isReported(agent.options)) {
             Node first = simulation
                     .nodes()
                     .get(world.random.nextInt(simulation.nodes().size()));

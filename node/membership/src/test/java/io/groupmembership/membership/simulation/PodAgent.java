@@ -99,6 +99,14 @@ final class PodAgent extends Agent {
                 };
     }
 
+    /** The nodes let a pod leave that has ended. Only a stop command makes that unsafe, so the others are just revoked. */
+    @Override
+    Command revocationOf(OptionalLong incarnation) {
+        return options.stop().command().isPresent() && !pod.applicationRuns()
+                ? new Command.Leave(group, memberId, incarnation)
+                : super.revocationOf(incarnation);
+    }
+
     /** A node that is asked looks at the pod, behind a barrier. */
     @Override
     void serve(Node node, Command command, Consumer<Optional<Result>> answer) {

@@ -15,10 +15,26 @@ final class PodLauncher extends Application {
     private @Nullable LauncherModel run;
     private long runToken;
     private boolean hasGrace;
+    private boolean isStoppingWork;
 
     PodLauncher(Simulation simulation, Agent agent) {
         super(simulation, agent, Kind.WATCHES, true);
         this.simulation = simulation;
+    }
+
+    /** The agent's pod, which is known only once the agent has been created. */
+    private Pod pod() {
+        return ((PodAgent) agent).pod;
+    }
+
+    /** It connects only when the stop command of an earlier run has succeeded. */
+    @Override
+    void start() {
+        if (!alive && pod().work.goesOn() && pod().rules.stopsAtRestart()) {
+            pod().work.whenStopped(this::start);
+        } else {
+            super.start();
+        }
     }
 
     @Override
@@ -39,6 +55,7 @@ final class PodLauncher extends Application {
             run.kill();
         }
         run = null;
+        isStoppingWork = false;
         latest = null;
         runToken = 0;
     }
@@ -56,6 +73,7 @@ final class PodLauncher extends Application {
     @Override
     void receive(ReaderRegistry.Answer answer) {
         latest = answer;
+        pod().work.onAnswer(answer.self());
         step();
     }
 
@@ -69,20 +87,45 @@ final class PodLauncher extends Application {
                 latest.stopTime().terminateAt(endNanos), latest.stopTime().killAt(endNanos), 0);
         if (run != null && run.leadsWith() == 0) {
             run = null;
+            stopWorkElsewhere();
         }
         if (run != null) {
             follow(run, self.token() == runToken ? latest : null, times);
         }
-        if (run == null && self.leads() && self.token() > runToken && agent.clockNow() < times.terminateAtNanos()) {
+        boolean standsBy = run == null && !isStoppingWork;
+        if (standsBy && self.leads() && self.token() > runToken && agent.clockNow() < times.terminateAtNanos()) {
             runToken = self.token();
             hasGrace = false;
             run = new LauncherModel(
                     simulation, agent, runToken, times, _ -> simulation.world.timer(this, 0, this::step));
             simulation.leadChecks.onToldToLead(this);
+            if (agent.options.stop().command().isPresent()) {
+                pod().work.onRunStarted(self);
+                pod().work
+                        .checkTimeIsLeft(
+                                times.killAtNanos(),
+                                agent.options
+                                        .whileLeader()
+                                        .orElseThrow()
+                                        .stopTime()
+                                        .toNanos());
+            }
         } else if ((run == null || run.isStopping()) && self.leads() && self.token() <= runToken) {
             resign(self.token());
-        } else if (run == null) {
+        } else if (standsBy) {
             latest.receipt().ifPresent(this::acknowledge);
+        }
+    }
+
+    private void stopWorkElsewhere() {
+        WorkElsewhere work = pod().work;
+        if (work.goesOn()) {
+            isStoppingWork = pod().rules.awaitsStopCommand();
+            work.whenStopped(() -> {
+                isStoppingWork = false;
+                step();
+            });
+            work.stop();
         }
     }
 

@@ -26,6 +26,21 @@ class PodRules {
         return true;
     }
 
+    /** Whether the operator reports the end of the pod's containers. */
+    boolean isReported(SimulatedAgentOptions sidecar) {
+        return sidecar.stop().command().isEmpty();
+    }
+
+    /** Whether a restarted container runs the stop command of the last run before it stands by. */
+    boolean stopsAtRestart() {
+        return true;
+    }
+
+    /** Whether the launcher keeps its promise until the stop command has succeeded. */
+    boolean awaitsStopCommand() {
+        return true;
+    }
+
     /** Any process gets the incarnation, also one of the next run. */
     static final class LendsToAll extends PodRules {
         @Override

@@ -83,13 +83,17 @@ record AnnotationDescription(String name, String value, String meaning) {
                     "a duration",
                     "A longer stop time for planned stops, such as a drain. It also works without `run`, for [the libraries](../elect-a-leader.md#long-jobs)."),
             new AnnotationDescription(
+                    "stop-command",
+                    "a list in JSON",
+                    "A command that [runs in the member's container after each run](../leader-only.md#commands-as-checks-and-the-stop-command), to end work elsewhere."),
+            new AnnotationDescription(
                     "check",
-                    "an `http://`, `https://` or `tcp://` URL",
+                    "an `http://`, `https://` or `tcp://` URL, or [a command](../leader-only.md#commands-as-checks-and-the-stop-command) as a list in JSON",
                     "The leader's sidecar checks it. If it fails, the command is stopped, and the lead moves on."),
             new AnnotationDescription(
                     "standby-check",
-                    "an `http://`, `https://` or `tcp://` URL",
-                    "The sidecar checks it while the command does not run. The pod [gets the lead only while that passes](../commands.md#only-a-fit-standby---standby-check)."
+                    "an `http://`, `https://` or `tcp://` URL, or [a command](../leader-only.md#commands-as-checks-and-the-stop-command) as a list in JSON",
+                    "The sidecar checks it while the command does not run. The pod [gets the lead only while that passes](../commands.md#only-a-fit-standby---standby-check), and [is not ready](../leader-only.md#fit-standbys) otherwise."
                             + " It shares the interval, timeout, host and CAs of `check`."),
             new AnnotationDescription("check-interval", "a duration", "The time between two checks. Default: `1s`."),
             new AnnotationDescription("check-timeout", "a duration", "How long a check may take. Default: `2s`."),

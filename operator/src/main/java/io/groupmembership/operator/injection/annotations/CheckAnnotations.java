@@ -45,17 +45,16 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         List<String> schemes = new ArrayList<>();
         if (annotations.containsKey(CHECK_ANNOTATION)) {
-            URI url = url(CHECK_ANNOTATION, annotations.get(CHECK_ANNOTATION));
-            settings.put(MemberPod.CHECK_VARIABLE, url.toString());
-            schemes.add(url.getScheme());
+            settings.put(
+                    MemberPod.CHECK_VARIABLE, target(CHECK_ANNOTATION, annotations.get(CHECK_ANNOTATION), schemes));
         } else {
             refuseWithoutCheck(
                     annotations, annotations.containsKey(STANDBY_CHECK_ANNOTATION) ? List.of(FAILURES, START) : KEYS);
         }
         if (annotations.containsKey(STANDBY_CHECK_ANNOTATION)) {
-            URI url = url(STANDBY_CHECK_ANNOTATION, annotations.get(STANDBY_CHECK_ANNOTATION));
-            settings.put(MemberPod.STANDBY_CHECK_VARIABLE, url.toString());
-            schemes.add(url.getScheme());
+            settings.put(
+                    MemberPod.STANDBY_CHECK_VARIABLE,
+                    target(STANDBY_CHECK_ANNOTATION, annotations.get(STANDBY_CHECK_ANNOTATION), schemes));
         }
         DurationAnnotation.read(annotations, INTERVAL)
                 .ifPresent(time -> settings.put("GM_CHECK_INTERVAL", DurationAnnotation.text(time)));
@@ -106,6 +105,19 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
         }
     }
 
+    /**
+     * Returns the value of a check's variable, and adds the scheme of a URL to the list. The sidecar does not read a
+     * command: the launcher gets its words.
+     */
+    private static String target(String key, String text, List<String> schemes) throws AdmissionDeniedException {
+        if (CommandAnnotation.isList(text)) {
+            return text.strip();
+        }
+        URI url = url(key, text);
+        schemes.add(url.getScheme());
+        return url.toString();
+    }
+
     private static URI url(String key, String text) throws AdmissionDeniedException {
         try {
             URI url = new URI(text.strip());
@@ -127,8 +139,8 @@ public record CheckAnnotations(SequencedMap<String, String> settings, Optional<V
         }
         throw refused(
                 key,
-                "must be an http://, https:// or tcp:// URL, as in " + EXAMPLE + " or tcp://127.0.0.1:5432, not "
-                        + AdmissionDenial.quoted(text));
+                "must be an http://, https:// or tcp:// URL, as in " + EXAMPLE
+                        + " or tcp://127.0.0.1:5432, or a command as a JSON list, not " + AdmissionDenial.quoted(text));
     }
 
     /** The innermost mount of a member container that contains the file. */

@@ -60,9 +60,10 @@ public final class MemberPod {
     public static final String WAIT_ANNOTATION = ApiGroup.NAME + "/wait-for-sidecar";
     public static final String CHECK_ANNOTATION = ApiGroup.NAME + "/check";
 
-    /** The URL that a standby must pass to get the lead. */
+    /** The check that a standby must pass to get the lead. */
     public static final String STANDBY_CHECK_ANNOTATION = ApiGroup.NAME + "/standby-check";
 
+    public static final String STOP_COMMAND_ANNOTATION = ApiGroup.NAME + "/stop-command";
     public static final String COMMAND_ANNOTATION = ApiGroup.NAME + "/command";
     public static final String HOST_PORTS_ANNOTATION = ApiGroup.NAME + "/host-ports";
 
@@ -98,6 +99,9 @@ public final class MemberPod {
     static final String STANDBY_CHECK_VARIABLE = "GM_STANDBY_CHECK";
     public static final String PROBES_VARIABLE = "GM_FORWARD_PROBES";
     public static final String HOOKS_VARIABLE = "GM_FORWARD_HOOKS";
+
+    /** The sidecar's option with the names of the annotations whose commands the launcher runs. */
+    public static final String LAUNCHER_RUNS_OPTION = "--launcher-runs=";
 
     private MemberPod() {}
 
@@ -147,6 +151,13 @@ public final class MemberPod {
 
     public static boolean hasStandbyCheck(Pod pod) {
         return sidecarHas(pod, STANDBY_CHECK_VARIABLE);
+    }
+
+    /** Whether the launcher of an injected pod runs a stop command. */
+    public static boolean hasStopCommand(Pod pod) {
+        return sidecar(pod).stream()
+                .flatMap(container -> orEmpty(container.getArgs()).stream())
+                .anyMatch(word -> word.startsWith(LAUNCHER_RUNS_OPTION) && word.contains("stop-command"));
     }
 
     /** Whether its launcher runs a preStop hook before it stops the command. */

@@ -23,7 +23,8 @@ public final class StopAnnotations {
     private static final String TARGET = ApiGroup.NAME + "/stop-target";
     public static final String GRACE = ApiGroup.NAME + "/stop-grace";
 
-    public static final List<String> KEYS = List.of(MemberPod.STOP_TIME_ANNOTATION, SIGNAL, TARGET);
+    public static final List<String> KEYS =
+            List.of(MemberPod.STOP_TIME_ANNOTATION, SIGNAL, TARGET, MemberPod.STOP_COMMAND_ANNOTATION);
 
     public static final String GRACE_VARIABLE = "GM_STOP_GRACE";
 

@@ -92,9 +92,10 @@ public final class SidecarContainer {
         if (!isEmpty(plan.resources())) {
             container.withResources(plan.resources());
         }
-        if (plan.whileLeader().isPresent()) {
-            container.addToVolumeMounts(LauncherInjection.mount(false));
-        }
+        plan.whileLeader()
+                .ifPresent(run -> container
+                        .addToVolumeMounts(LauncherInjection.mount(false))
+                        .addAllToArgs(run.commands().sidecarArguments()));
         boolean hasTrial = plan.whileLeader().flatMap(WhileLeaderOptions::trial).isPresent();
         if (hasTrial) {
             container.addToVolumeMounts(PodTrial.mount());
@@ -131,6 +132,9 @@ public final class SidecarContainer {
 
     private static @Nullable Probe readinessProbe(InjectionPlan plan, boolean hasTrial) {
         String query = hasTrial ? "?trial=passed" : "";
+        if (plan.whileLeader().filter(WhileLeaderOptions::hasStandbyCheck).isPresent()) {
+            return fitnessProbe(plan, query);
+        }
         return switch (plan.readiness()) {
             case NONE -> hasTrial ? probe(plan, "/healthz" + query, 2, 2, 5) : null;
             // a container starts unready; after the first success, no number of failures changes that back
@@ -141,6 +145,20 @@ public final class SidecarContainer {
                         : probe(plan, "/readyz?wait=member", 2, 30, NEVER);
             case MEMBER -> hasTrial ? probe(plan, "/readyz" + query, 2, 2, 5) : probe(plan, "/readyz", 5, 2, 2);
         };
+    }
+
+    /**
+     * Returns the probe that keeps a standby unready until it has joined, and while it is unfit. A sidecar of 0.6.0
+     * ignores the header, so the path still says what {@link PodReadiness} requires.
+     */
+    private static Probe fitnessProbe(InjectionPlan plan, String query) {
+        String path = plan.readiness() == PodReadiness.NONE ? "/healthz" : "/readyz";
+        return probe(plan, path + query, 1, 2, 3)
+                .edit()
+                .editHttpGet()
+                .addNewHttpHeader("GM-Standby", plan.readiness() == PodReadiness.MEMBER ? "fit-member" : "fit")
+                .endHttpGet()
+                .build();
     }
 
     /**

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.groupmembership.operator.certificate.ClusterCertificates;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.injection.sidecar.InjectionPlan;
@@ -41,6 +42,7 @@ final class PodMutator {
         plan.whileLeader().ifPresent(run -> {
             volumes.add(LauncherInjection.volume());
             run.trial().ifPresent(_ -> volumes.add(PodTrial.volume()));
+            run.commands().volume().ifPresent(volumes::add);
             addLauncher(patch, pod, run);
         });
         prepend(patch, pod, "/spec/initContainers", List.of(sidecar));
@@ -138,8 +140,8 @@ final class PodMutator {
             String name = pod.at(path + "/name").asText();
             if (run.containers().contains(name)) {
                 List<String> hook = run.hooks().arguments().getOrDefault(name, List.of());
-                List<String> words = new ArrayList<>(
-                        LauncherInjection.commandPrefix(run.probes().atStart().getOrDefault(name, List.of()), hook));
+                List<String> words = new ArrayList<>(LauncherInjection.commandPrefix(
+                        run.probes().atStart().getOrDefault(name, List.of()), hook, run.commands()));
                 words.addAll(run.entryPoints().getOrDefault(name, List.of()));
                 prepend(patch, pod, path + "/command", words);
                 if (!hook.isEmpty()) {
@@ -150,7 +152,12 @@ final class PodMutator {
                 }
             }
             if (run.probes().rewritten().containsKey(name)) {
-                append(patch, pod, path + "/volumeMounts", List.of(LauncherInjection.mount(true)));
+                List<VolumeMount> mounts = new ArrayList<>(List.of(LauncherInjection.mount(true)));
+                run.commands()
+                        .mount()
+                        .filter(_ -> run.containers().contains(name))
+                        .ifPresent(mounts::add);
+                append(patch, pod, path + "/volumeMounts", mounts);
                 run.probes()
                         .rewritten()
                         .getOrDefault(name, Map.of())

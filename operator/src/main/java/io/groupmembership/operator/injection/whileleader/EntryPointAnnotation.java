@@ -1,14 +1,10 @@
 package io.groupmembership.operator.injection.whileleader;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.operator.injection.annotations.AdmissionDenial;
+import io.groupmembership.operator.injection.annotations.CommandAnnotation;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +14,6 @@ import java.util.stream.Collectors;
 
 /** The annotation that stands for the image's ENTRYPOINT, which neither the webhook nor the launcher can see. */
 final class EntryPointAnnotation {
-    private static final ObjectReader JSON =
-            new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     private static final String KEY = MemberPod.COMMAND_ANNOTATION;
 
     private EntryPointAnnotation() {}
@@ -37,7 +31,7 @@ final class EntryPointAnnotation {
                 .map(container -> AdmissionDenial.quoted(container.getName()))
                 .collect(Collectors.joining(", "));
         String text = MemberPod.annotations(pod).get(KEY);
-        JsonNode value = parsed(text == null ? "" : text);
+        JsonNode value = CommandAnnotation.parsed(text == null ? "" : text);
         if (lacking.size() > 1 && !value.isObject()) {
             problems.accept("containers " + names + " need a command. Set the annotation " + KEY
                     + " to a JSON object with a list for each of these names");
@@ -54,36 +48,16 @@ final class EntryPointAnnotation {
             return Map.of();
         }
         Map<String, List<String>> commands = new TreeMap<>();
-        lacking.forEach(
-                one -> commands.put(one.getName(), words(value.isObject() ? value.path(one.getName()) : value)));
-        if (value.isObject() ? commands.containsValue(List.of()) : words(value).isEmpty()) {
+        lacking.forEach(one -> commands.put(
+                one.getName(), CommandAnnotation.words(value.isObject() ? value.path(one.getName()) : value)));
+        if (value.isObject()
+                ? commands.containsValue(List.of())
+                : CommandAnnotation.words(value).isEmpty()) {
             problems.accept("annotation " + KEY
                     + (value.isObject() ? " must have, for each of " + names + "," : " must be")
                     + " a JSON list of strings, as in [\"/bin/server\", \"--verbose\"], not "
                     + AdmissionDenial.quoted(text));
         }
         return commands;
-    }
-
-    /**
-     * Converts a JSON list to a command, or to an empty list if it is invalid. It escapes $, because Kubernetes
-     * replaces $(NAME) in a command, but not in an ENTRYPOINT.
-     */
-    private static List<String> words(JsonNode list) {
-        return list.isArray()
-                        && list.valueStream().allMatch(JsonNode::isTextual)
-                        && !list.path(0).asText().isEmpty()
-                ? list.valueStream()
-                        .map(word -> word.asText().replace("$", "$$"))
-                        .toList()
-                : List.of();
-    }
-
-    private static JsonNode parsed(String text) {
-        try {
-            return JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            return MissingNode.getInstance();
-        }
     }
 }

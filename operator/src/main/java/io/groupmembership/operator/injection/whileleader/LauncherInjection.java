@@ -46,11 +46,13 @@ public final class LauncherInjection {
      * @param probe the arguments for the probes at each start; may be empty
      * @param hook the arguments for the preStop hook; may be empty
      */
-    public static List<String> commandPrefix(List<String> probe, List<String> hook) {
+    public static List<String> commandPrefix(List<String> probe, List<String> hook, LauncherCommands commands) {
         List<String> words = new ArrayList<>(List.of(PATH, "--port", Integer.toString(MemberPod.LOCAL_API_PORT)));
         // Kubernetes replaces $(NAME) in a command and in a probe, but not in a hook
-        for (List<String> more : List.of(
-                probe, hook.stream().map(word -> word.replace("$", "$$")).toList())) {
+        List<List<String>> extras = new ArrayList<>(List.of(
+                probe, hook.stream().map(word -> word.replace("$", "$$")).toList()));
+        extras.addAll(commands.launcherArguments());
+        for (List<String> more : extras) {
             if (!more.isEmpty()) {
                 words.addAll(List.of("--with", Integer.toString(more.size())));
                 words.addAll(more);

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * counts the failures. A startup probe takes the place of the liveness probe at the start of each run, because the
  * kubelet would run it only once.
  *
- * <p>The pod's other containers may depend on the command, so their probes are forwarded too, if possible.
+ * <p>The pod's other containers may depend on the command, so their probes are forwarded too, if possible. With a
+ * standby check, they are left alone, because those containers then work in a standby too.
  *
  * @param declared the original probes, for the sidecar
  * @param rewritten the new probes of each container, by their field
@@ -45,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProbeRewrite(
         List<OriginalProbe> declared, Map<String, Map<String, Probe>> rewritten, Map<String, List<String>> atStart) {
+
+    static final String PORT_VARIABLE = "GM_FORWARD_PORT";
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
@@ -87,7 +90,8 @@ public record ProbeRewrite(
         List<OriginalProbe> declared = new ArrayList<>();
         Map<String, Map<String, Probe>> rewritten = new TreeMap<>();
         Map<String, List<String>> atStart = new TreeMap<>();
-        for (Container container : MemberPod.containers(pod)) {
+        boolean hasStandbyCheck = MemberPod.annotations(pod).containsKey(MemberPod.STANDBY_CHECK_ANNOTATION);
+        for (Container container : hasStandbyCheck ? MemberPod.members(pod) : MemberPod.containers(pod)) {
             String name = container.getName();
             boolean isMember = MemberPod.memberContainers(pod).contains(name);
             List<String> found = new ArrayList<>();
@@ -307,7 +311,7 @@ public record ProbeRewrite(
             } catch (JsonProcessingException e) {
                 throw new IllegalStateException(e);
             }
-            settings.put("GM_FORWARD_PORT", Integer.toString(MemberPod.FORWARD_PORT));
+            settings.put(PORT_VARIABLE, Integer.toString(MemberPod.FORWARD_PORT));
         }
         return settings;
     }

@@ -43,6 +43,8 @@ public record WhileLeaderOptions(
         Map<String, List<String>> entryPoints,
         ProbeRewrite probes,
         PreStopHookRewrite hooks,
+        LauncherCommands commands,
+        boolean hasStandbyCheck,
         Map<String, String> annotations,
         Optional<PodTrial> trial) {
     public static final String VALUE = "while-leader";
@@ -65,7 +67,8 @@ public record WhileLeaderOptions(
         ProbeRewrite probes = ProbeRewrite.of(pod, isForwardPortFree, problems::add);
         PreStopHookRewrite hooks = isForwardPortFree ? PreStopHookRewrite.of(pod) : PreStopHookRewrite.NONE;
         Map<String, List<String>> entryPoints = EntryPointAnnotation.of(pod, problems::add);
-        WhileLeaderValidator.check(pod, !probes.declared().isEmpty(), problems);
+        LauncherCommands commands = LauncherCommands.read(pod, problems::add);
+        WhileLeaderValidator.check(pod, !probes.declared().isEmpty() || commands.hasCheck(), problems);
         SequencedMap<String, String> settings = new LinkedHashMap<>();
         settings.put(MemberPod.WHILE_LEADER_VARIABLE, "true");
         settings.put("GM_LAUNCHERS", Integer.toString(MemberPod.members(pod).size()));
@@ -76,6 +79,9 @@ public record WhileLeaderOptions(
         settings.putAll(check.settings());
         settings.putAll(ProbeRewrite.settings(MemberPod.PROBES_VARIABLE, probes.declared()));
         settings.putAll(ProbeRewrite.settings(MemberPod.HOOKS_VARIABLE, hooks.declared()));
+        if (commands.hasCheck()) {
+            settings.put(ProbeRewrite.PORT_VARIABLE, Integer.toString(MemberPod.FORWARD_PORT));
+        }
         PodTrial terms = PodTrial.read(
                 pod, probes.maxInitialDelay(), probes.startTime().plus(CheckAnnotations.startTime(annotations)));
         Optional<PodTrial> trial = Optional.of(terms).filter(_ -> PodTrial.isEnabled(pod));
@@ -103,6 +109,8 @@ public record WhileLeaderOptions(
                 entryPoints,
                 probes,
                 hooks,
+                commands,
+                annotations.containsKey(MemberPod.STANDBY_CHECK_ANNOTATION),
                 added,
                 trial));
     }

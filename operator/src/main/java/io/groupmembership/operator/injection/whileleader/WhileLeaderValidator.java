@@ -20,13 +20,13 @@ public final class WhileLeaderValidator {
      *
      * @param found the problems of its probes and its command
      */
-    static void check(Pod pod, boolean hasProbes, List<String> found) throws AdmissionDeniedException {
+    static void check(Pod pod, boolean needsForwardPort, List<String> found) throws AdmissionDeniedException {
         List<String> problems = new ArrayList<>();
         if (MemberPod.annotations(pod).containsKey(MemberPod.LEAD_ANNOTATION)
                 && MemberPod.containers(pod).stream().allMatch(container -> container.getReadinessProbe() == null)) {
             problems.add("annotation " + MemberPod.LEAD_ANNOTATION + " requires a readinessProbe");
         }
-        if (hasProbes && usesForwardPort(pod)) {
+        if (needsForwardPort && usesForwardPort(pod)) {
             problems.add(
                     "no container may use port " + MemberPod.FORWARD_PORT + ", which the sidecar needs for the probes");
         }
@@ -51,6 +51,10 @@ public final class WhileLeaderValidator {
         if (MemberPod.annotations(pod).containsKey(MemberPod.STANDBY_CHECK_ANNOTATION)
                 && !MemberPod.hasStandbyCheck(pod)) {
             problems.add("annotation " + MemberPod.STANDBY_CHECK_ANNOTATION + " was added" + remedy);
+        }
+        if (MemberPod.annotations(pod).containsKey(MemberPod.STOP_COMMAND_ANNOTATION)
+                && !MemberPod.hasStopCommand(pod)) {
+            problems.add("annotation " + MemberPod.STOP_COMMAND_ANNOTATION + " was added" + remedy);
         }
         for (Container container : MemberPod.members(pod)) {
             String named = "container " + AdmissionDenial.quoted(String.valueOf(container.getName()));

@@ -95,6 +95,7 @@ class WorkloadProblemTest {
                 Duration.ZERO,
                 false,
                 false,
+                false,
                 "");
 
         assertThat(problems(MemberPodSummaryTest.pod(1, false, false, new ContainerState.Running(), lead)))

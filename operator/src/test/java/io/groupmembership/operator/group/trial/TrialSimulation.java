@@ -160,6 +160,7 @@ class TrialSimulation {
                         Duration.ofSeconds(70),
                         model.handsOver,
                         model.hasHook,
+                        false,
                         ""));
         return new LeaderCandidate(
                 pod,

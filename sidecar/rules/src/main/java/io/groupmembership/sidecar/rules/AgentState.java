@@ -76,7 +76,8 @@ public class AgentState {
         shutdown = factory.shutdown(context);
         application = new ApplicationState(context, shutdown);
         presence = new ApplicationPresence(context, watched, joinAsNewInstance, repeatJoin);
-        readers = new ReaderRegistry(context, application, leaseRelease, presence, factory.jobs(context));
+        readers = new ReaderRegistry(
+                context, application, leaseRelease, presence, factory.jobs(context), factory.podStopCommand(context));
         shards = new MemberShards(context, application, leaseRelease, readers, watched, expectWork);
         lifecycle = new MemberLifecycle(
                 context,

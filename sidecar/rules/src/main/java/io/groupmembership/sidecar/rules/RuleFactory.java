@@ -9,6 +9,7 @@ import io.groupmembership.sidecar.rules.lease.ApplicationLease;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
 import io.groupmembership.sidecar.rules.membership.StreamSuspension;
 import io.groupmembership.sidecar.rules.reader.JobLocks;
+import io.groupmembership.sidecar.rules.reader.PodStopCommand;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -33,6 +34,10 @@ public class RuleFactory extends LeaseProtocolFactory {
 
     protected JobLocks jobs(AgentContext context) {
         return new JobLocks(context);
+    }
+
+    protected PodStopCommand podStopCommand(AgentContext context) {
+        return new PodStopCommand(context);
     }
 
     protected StandbyCheck standbyCheck(AgentContext context, BooleanSupplier hasRuns) {

@@ -1,5 +1,9 @@
 package io.groupmembership.e2e.processes;
 
+import java.net.HttpURLConnection;
+import java.net.URLConnection;
+import java.net.URI;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,22 +82,22 @@ class LauncherIT {
         sidecars.forEach(AgentProcess::kill);
     }
 
-    private record Pod(Process launcher, AgentProcess sidecar) {}
+    private record Pod(Process launcher, AgentProcess sidecar, int port) {}
 
     private Pod pod(Group group, String name, String script) throws IOException {
         return pod(group, name, script, Map.of("GM_WHILE_LEADER", "true", "GM_STOP_TIME", "1s"));
     }
 
-    private Pod pod(Group group, String name, String script, Map<String, String> settings) throws IOException {
+    private Pod pod(Group group, String name, String script, Map<String, String> settings, String... arguments) throws IOException {
         int port = FreePorts.next();
         Process launcher = launch(port, "sh", "-c", BEGIN + script);
         Map<String, String> environment = new HashMap<>(settings);
         environment.put("GM_POD_UID", UUID.randomUUID().toString());
-        AgentProcess sidecar = AgentProcess.join(
-                shared, environment, cluster.urls(), group.name(), name, "--listen", "127.0.0.1:" + port);
+        environment.put("GM_LISTEN", "127.0.0.1:" + port);
+        AgentProcess sidecar = AgentProcess.join(shared, environment, cluster.urls(), group.name(), name, arguments);
         sidecars.add(sidecar);
         sidecar.incarnation();
-        return new Pod(launcher, sidecar);
+        return new Pod(launcher, sidecar, port);
     }
 
     /** Nobody reads its standard error until it has ended. */
@@ -356,6 +360,197 @@ class LauncherIT {
         drain(group, "a", true);
 
         awaitLines("a runs", "stops", "stopped", "b runs");
+    }
+
+    /** Makes the next launchers of this pod run a stop command. */
+    private void useStopCommand(String name, String script) {
+        options.clear();
+        options.addAll(List.of("--with", "5", "--stop-command", name + ".marker", "sh", "-c", script));
+    }
+
+    private Pod podWithStopCommand(Group group, String name, String script, String stopScript) throws IOException {
+        useStopCommand(name, stopScript);
+        return pod(
+                group,
+                name,
+                script,
+                Map.of("GM_WHILE_LEADER", "true", "GM_STOP_TIME", "1s", "GM_LAUNCHERS", "1"),
+                "--launcher-runs=stop-command");
+    }
+
+    @Test
+    void theNextPodWaitsForAStopCommandThatOutlastsTheLease() throws Exception {
+        Group group = new Group(cluster, "demoted").withPolicy(Group.QUICK);
+        String stop = "flock -n lock true || echo too early >>lines; echo $GM_FENCING_TOKEN >stopped; sleep 600 &"
+                + " sleep 5; echo $GM_MEMBER_ID of $GM_GROUP is demoted >>lines";
+        Pod a = podWithStopCommand(group, "a", STUBBORN + "work", stop);
+        podWithStopCommand(group, "b", "work", "true");
+        awaitLines("a runs");
+
+        drain(group, "a", true);
+
+        awaitLines("a runs", "a of demoted is demoted", "b runs");
+        assertThat(read("stopped")).containsExactly(read("tokens").getFirst());
+        assertThat(a.launcher.descendants()).isEmpty();
+        assertThat(directory.resolve("a.marker")).doesNotExist();
+    }
+
+    @Test
+    void theStopCommandRunsIfThePodIsDeletedOrItsCommandExits() throws Exception {
+        Group group = new Group(cluster, "handed").withPolicy(ENDLESS);
+        String stop = "sleep 1; echo $GM_MEMBER_ID is demoted >>lines";
+        Pod a = podWithStopCommand(group, "a", "work", stop);
+        Pod b = podWithStopCommand(group, "b", "tell b runs; exit 7", stop);
+        podWithStopCommand(group, "c", "work", stop);
+        awaitLines("a runs");
+
+        Signal.TERM.to(a.launcher.pid());
+
+        awaitLines("a runs", "a is demoted", "b runs", "b is demoted", "c runs");
+        assertThat(exitCode(b.launcher)).isEqualTo(7);
+    }
+
+    @Test
+    void theStopCommandRunsInTimeIfTheSidecarIsFrozen() throws Exception {
+        Group group = new Group(cluster, "frozen").withPolicy(Group.QUICK);
+        Pod a = podWithStopCommand(group, "a", STUBBORN + "work", "echo a is demoted >>lines");
+        podWithStopCommand(group, "b", "work", "true");
+        awaitLines("a runs");
+
+        a.sidecar.signal(Signal.STOP);
+
+        awaitLines("a runs", "a is demoted", "b runs");
+    }
+
+    @Test
+    void aFailedStopCommandKeepsTheLeadAndRunsAgainInTheNextContainer() throws Exception {
+        Group group = new Group(cluster, "failed").withPolicy(ENDLESS);
+        Pod a = podWithStopCommand(group, "a", "work", "exit 5");
+        podWithStopCommand(group, "b", "work", "true");
+        awaitLines("a runs");
+
+        drain(group, "a", true);
+
+        assertThat(exitCode(a.launcher)).isOne();
+        assertThat(errors(a.launcher).getLast()).contains("the stop command has failed with code 5");
+        useStopCommand("a", "echo fails again >>lines; exit 6");
+        Process next = launch(a.port, "true");
+        assertThat(exitCode(next)).isOne();
+        assertThat(errors(next)).noneMatch(line -> line.contains("standing by"));
+        await().during(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(read("lines")).containsExactly("a runs", "fails again"));
+    }
+
+    @Test
+    void afterAKillTheNextPodWaitsForTheLeaseAndTheNextContainerRunsTheStopCommand() throws Exception {
+        Group group = new Group(cluster, "killed").withPolicy(Map.of("intervalMillis", 1_000, "misses", 10));
+        String stop = "echo $GM_MEMBER_ID of $GM_GROUP is demoted >>lines; echo $GM_FENCING_TOKEN >stopped";
+        String script = "tell $GM_MEMBER_ID runs; echo $GM_FENCING_TOKEN >>tokens; exec sleep 600";
+        Pod a = podWithStopCommand(group, "a", script, stop);
+        podWithStopCommand(group, "b", script, stop);
+        awaitGrowingTokens(1);
+
+        a.launcher.destroyForcibly();
+
+        await().during(Duration.ofSeconds(3)).untilAsserted(() -> assertThat(read("lines")).containsExactly("a runs"));
+        useStopCommand("a", stop);
+        Process next = launch(a.port, "sh", "-c", BEGIN + script);
+        awaitLines("a runs", "a of killed is demoted", "b runs");
+        assertThat(read("stopped")).containsExactly(read("tokens").getFirst());
+        assertThat(next.errorReader().lines().limit(3).toList().getLast()).contains("standing by");
+        assertThat(directory.resolve("a.marker")).doesNotExist();
+    }
+
+    private Pod podWithChecks(Group group, String name, String check, String standbyCheck) throws IOException {
+        String port = Integer.toString(FreePorts.next());
+        options.clear();
+        options.addAll(List.of("--with", "7", "--check", port, "/checks/check", "0", "sh", "-c", check));
+        options.addAll(List.of("--with", "7", "--standby-check", port, "/checks/standby-check", "0"));
+        options.addAll(List.of("sh", "-c", standbyCheck));
+        return pod(
+                group,
+                name,
+                "trap 'tell $GM_MEMBER_ID stops; exit' TERM; work",
+                Map.of(
+                        "GM_WHILE_LEADER", "true",
+                        "GM_LAUNCHERS", "1",
+                        "GM_POD_IP", "127.0.0.2",
+                        "GM_FORWARD_PORT", port,
+                        "GM_CHECK", "[]",
+                        "GM_STANDBY_CHECK", "[]",
+                        "GM_CHECK_INTERVAL", "200ms",
+                        "GM_CHECK_TIMEOUT", "1500ms"),
+                "--launcher-runs=check,standby-check");
+    }
+
+    /** Sends the readiness probe that the webhook gives a pod with a standby check. */
+    private static boolean isReady(Pod pod) throws IOException {
+        URLConnection probe = URI.create("http://127.0.0.1:" + pod.port + "/healthz").toURL().openConnection();
+        probe.setRequestProperty("GM-Standby", "fit");
+        return ((HttpURLConnection) probe).getResponseCode() == 200;
+    }
+
+    @Test
+    void commandsInTheContainerDecideWhoIsFitAndWhetherTheLeaderWorks() throws Exception {
+        Group group = new Group(cluster, "checked").withPolicy(ENDLESS);
+        String check = "test ! -e $GM_MEMBER_ID.broken";
+        String standbyCheck = "echo $GM_NAMESPACE $GM_GROUP $GM_AGENT ${GM_FENCING_TOKEN:-none} >>$GM_MEMBER_ID.seen;"
+                + " test -e $GM_MEMBER_ID.synced";
+        Pod a = podWithChecks(group, "a", check, standbyCheck);
+        Pod b = podWithChecks(group, "b", check, standbyCheck);
+        a.sidecar.awaitOutput("unfit", "exited with 1");
+        assertThat(isReady(a)).isFalse();
+
+        Files.createFile(directory.resolve("b.synced"));
+        awaitLines("b runs");
+        b.sidecar.awaitOutput("ready checked/b");
+        Files.delete(directory.resolve("b.synced"));
+        Files.createFile(directory.resolve("a.synced"));
+        await().until(() -> isReady(a));
+        assertThat(isReady(b)).as("the leader is not checked as a standby").isTrue();
+
+        int checks = read("b.seen").size();
+        Files.createFile(directory.resolve("b.broken"));
+        awaitLines("b runs", "b stops", "a runs");
+        await().until(() -> read("b.seen").size() > checks);
+        assertThat(isReady(b)).isFalse();
+        assertThat(read("b.seen")).containsOnly("default checked http://127.0.0.1:" + b.port + " none");
+    }
+
+    @Test
+    void aCheckThatHangsFailsAtItsTimeoutAndLeavesNoProcess() throws Exception {
+        Group group = new Group(cluster, "hanging").withPolicy(ENDLESS);
+        String standbyCheck = "exec 8>check.lock; flock -n 8 || echo a process is left >>lines; (setsid sleep 600 &);"
+                + " test -e synced || sleep 600";
+        Pod a = podWithChecks(group, "a", "true", standbyCheck);
+        a.sidecar.awaitOutput("unfit", "has not ended within 1500ms");
+
+        Files.createFile(directory.resolve("synced"));
+
+        awaitLines("a runs");
+        assertThat(Tool.status("flock", "-n", directory.resolve("check.lock").toString(), "true")).isZero();
+    }
+
+    @Test
+    void aStandbyWhoseContainerIsKilledIsUnfit() throws Exception {
+        Group group = new Group(cluster, "gone").withPolicy(ENDLESS);
+        podWithChecks(group, "a", "true", "true");
+        awaitLines("a runs");
+        Pod b = podWithChecks(group, "b", "true", "true");
+        await().until(() -> isReady(b));
+
+        b.launcher.destroyForcibly();
+
+        b.sidecar.awaitOutput("unfit", "the launcher has not run the check's command");
+        assertThat(isReady(b)).isFalse();
+    }
+
+    @Test
+    void aMissingStopCommandIsReportedBeforeTheLead() throws Exception {
+        options.addAll(List.of("--with", "3", "--stop-command", "marker", "no-such-program"));
+        Process launcher = launch(FreePorts.next(), "true");
+
+        assertThat(exitCode(launcher)).isEqualTo(127);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.groupmembership.sidecar.rules.application.ApplicationState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.promise.CommandDeadline;
+import io.groupmembership.sidecar.rules.settings.StopMethod;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -20,14 +21,12 @@ public final class CommandRun extends AgentContextSupport {
     public static final int KILLED = 137;
 
     /**
-     * How long to wait for the launcher after SIGKILL. This timeout and the next are longer than the launcher's own.
+     * How long to wait for the launcher after SIGKILL. This timeout is longer than the launcher's own.
      */
     public static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
-    public static final Duration STOP_COMMAND_TIMEOUT = Duration.ofSeconds(65);
-
     /**
-     * An extra wait after those timeouts. After a pause of the agent, the launcher's last message may still be on its
+     * An extra wait after the timeouts. After a pause of the agent, the launcher's last message may still be on its
      * way.
      */
     private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
@@ -222,7 +221,7 @@ public final class CommandRun extends AgentContextSupport {
 
     private Optional<End> endIfLauncherIsSilent() {
         Duration timeout =
-                settings.stop().command().isPresent() ? KILL_TIMEOUT.plus(STOP_COMMAND_TIMEOUT) : KILL_TIMEOUT;
+                settings.stop().command().isPresent() ? KILL_TIMEOUT.plus(StopMethod.COMMAND_TIMEOUT) : KILL_TIMEOUT;
         if (lastChanceNanos.isEmpty() && timer.isDueElseWake(deadline.killAtNanos() + timeout.toNanos())) {
             lastChanceNanos = OptionalLong.of(timer.after(LAST_CHANCE));
         }

@@ -54,6 +54,11 @@ public class StandbyCheck extends AgentContextSupport implements ScheduledCheck 
         }
     }
 
+    /** Whether the member works as the leader, or could take over. A member without this check always can. */
+    public boolean isFitOrWorking() {
+        return settings.standbyCheck().isEmpty() || isWorking || passed.orElse(false);
+    }
+
     protected boolean commandMayRun() {
         // in a pod, a launcher runs the command until it returns its promise, or that expires
         long promisedNanos = settings.isSidecar() ? member.candidacy().promisedNanos(timer.now()) : 0;

@@ -48,6 +48,7 @@ public final class LocalMember {
     /** Whether the nodes last listed the member as drained. That carries over to the next membership. */
     private boolean drained;
 
+    private boolean hasBeenMember;
     private boolean lacksApplication;
     private boolean isUnfit;
 
@@ -112,6 +113,10 @@ public final class LocalMember {
 
     public ApplicationLease lease() {
         return lease;
+    }
+
+    public boolean hasBeenMember() {
+        return hasBeenMember;
     }
 
     public boolean isDrained() {
@@ -270,6 +275,7 @@ public final class LocalMember {
 
     private void changeState(MemberState next, String more) {
         state = next;
+        hasBeenMember |= next == MemberState.MEMBER;
         recent.add(new Change(recent.getLast().number + 1, next, incarnation));
         if (recent.size() > MAX_RECENT) {
             recent.remove();

@@ -139,6 +139,9 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
         if (!repeats && known == Known.NOTHING && !readers.hasAllLaunchers()) {
             return Optional.empty();
         }
+        if (readers.mayMissStopCommand()) {
+            return Optional.empty();
+        }
         chosen = false;
         // a later time lets more runs of a pod's application use the incarnation
         if (settings.isPod() && (known == Known.NOTHING || known == Known.REFUSED)) {

@@ -43,7 +43,8 @@ public final class LeaveStage extends AgentContextSupport implements MemberLifec
         LEAVE,
         REVOKE,
         /**
-         * Revokes the member, and says that a reader with a promise is still connected, whatever a kubelet may report.
+         * Revokes the member, and says that its work may go on, whatever a kubelet may report: a reader with a promise is
+         * still connected, or a stop command has not succeeded.
          */
         REVOKE_RUNNING,
         /** Drains the member after its revocation, so that it gets no more traffic. */
@@ -111,6 +112,9 @@ public final class LeaveStage extends AgentContextSupport implements MemberLifec
     /** Chooses between leaving and revoking. Returns empty while readers may still give their promises back. */
     private Optional<Kind> chooseKind() {
         Goodbye mode = lifecycle.leaveMode();
+        if (lifecycle.mayMissStopCommand()) {
+            return Optional.of(Kind.REVOKE_RUNNING);
+        }
         if (mode != Goodbye.WAIT) {
             return Optional.of(mode == Goodbye.LEAVE ? Kind.LEAVE : Kind.REVOKE);
         }

@@ -469,7 +469,9 @@ public final class MemberLifecycle extends AgentContextSupport {
 
     /** Repeats the join in the background, which makes the nodes check whether the pod's application still runs. */
     public void repeatJoin() {
-        network.repeatJoin(joinStage.forSameInstance().request());
+        if (!readers.mayMissStopCommand()) {
+            network.repeatJoin(joinStage.forSameInstance().request());
+        }
     }
 
     // ---- the end of an incarnation
@@ -607,6 +609,10 @@ public final class MemberLifecycle extends AgentContextSupport {
     Candidacy.Goodbye leaveMode() {
         boolean ended = commands.get().haveEnded();
         return readers.leaveMode(ended).orLater(shards.leaveMode(ended));
+    }
+
+    boolean mayMissStopCommand() {
+        return readers.mayMissStopCommand();
     }
 
     private void endAsTakenAway(String reason) {

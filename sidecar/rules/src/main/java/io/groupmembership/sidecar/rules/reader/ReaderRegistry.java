@@ -67,11 +67,15 @@ public final class ReaderRegistry extends AgentContextSupport {
     private final LeaseRelease leaseRelease;
     private final ApplicationPresence presence;
     private final JobLocks jobs;
+    private final PodStopCommand stopCommand;
 
     /** The last token whose readers have got a grace time. A reader that reconnects does not get another one. */
     private long graceToken;
 
     private long workStopsByNanos;
+
+    /** The name of the launcher that has connected last. A pod with a stop command has only one at a time. */
+    private Optional<String> lastLauncher = Optional.empty();
 
     /** The latest stream of each named reader, while it is open. */
     private final Map<String, Reader> connected = new HashMap<>();
@@ -84,12 +88,14 @@ public final class ReaderRegistry extends AgentContextSupport {
             ApplicationState application,
             LeaseRelease leaseRelease,
             ApplicationPresence presence,
-            JobLocks jobs) {
+            JobLocks jobs,
+            PodStopCommand stopCommand) {
         super(context);
         this.application = application;
         this.leaseRelease = leaseRelease;
         this.presence = presence;
         this.jobs = jobs;
+        this.stopCommand = stopCommand;
         this.lending = factory.lending();
     }
 
@@ -156,6 +162,14 @@ public final class ReaderRegistry extends AgentContextSupport {
                         && member.candidacy()
                                 .toAcknowledge(reader.name, timer.now())
                                 .isPresent());
+    }
+
+    /** Whether the nodes must not check the pod now, as {@link PodStopCommand} explains. */
+    public boolean mayMissStopCommand() {
+        return lastLauncher
+                .filter(name -> !connected.containsKey(name))
+                .filter(stopCommand::mayBeMissed)
+                .isPresent();
     }
 
     public boolean hasAllLaunchers() {
@@ -248,6 +262,9 @@ public final class ReaderRegistry extends AgentContextSupport {
          * @param isLauncher whether to hold the lead while the reader's command uses its grace time
          */
         public Optional<Answer> nextEvent(boolean isLauncher) {
+            if (isLauncher && !belongsToLauncher && !ended) {
+                lastLauncher = Optional.of(name);
+            }
             belongsToLauncher = isLauncher;
             Optional<Answer> event =
                     answer(isLauncher).filter(answer -> !answer.eventFields().equals(lastSent));
@@ -259,7 +276,7 @@ public final class ReaderRegistry extends AgentContextSupport {
             if (ended) {
                 return Optional.empty();
             }
-            StopTime time = application.stopTime();
+            StopTime time = stopCommand.reserveIn(application.stopTime());
             if (checkWithheld(startedNanos)) {
                 return Optional.of(
                         new Answer(member.snapshot().withheld(), OptionalLong.empty(), time, OptionalLong.empty()));
@@ -312,6 +329,9 @@ public final class ReaderRegistry extends AgentContextSupport {
             long graceNanos = application.grace().toNanos();
             long lastNanos = graceEndsNanos.orElse(self.atNanos() + (graceNanos > time.nanos() ? graceNanos : 0));
             graceEndsNanos = OptionalLong.of(lastNanos);
+            if (stopCommand.mayRun(lastNanos + time.nanos())) {
+                Optional<Long> _ = prolong();
+            }
             return lastNanos - self.atNanos() <= 0
                     ? OptionalLong.empty()
                     : prolong().stream()

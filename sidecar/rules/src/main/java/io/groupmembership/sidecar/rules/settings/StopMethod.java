@@ -24,6 +24,9 @@ public record StopMethod(
     /** The default grace period of a pod. */
     private static final Duration DEFAULT_MOVE_GRACE = Duration.ofSeconds(30);
 
+    /** How long to wait for a stop command. This is longer than the time after which the launcher kills it. */
+    public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(65);
+
     public static final StopMethod DEFAULT =
             new StopMethod(StopSignal.TERM, false, Duration.ZERO, Optional.empty(), false);
 

@@ -1,0 +1,13 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: worker-1
+  labels:
+    groupmembership.io/group: jobs
+  annotations:
+    groupmembership.io/stop-command: '["/demote"]'
+spec:
+  containers:
+    - name: app
+      image: shop/worker:1
+      command: [/promote]
