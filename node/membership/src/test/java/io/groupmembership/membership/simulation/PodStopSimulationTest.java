@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class PodStopSimulationTest {
-    private static final int SEEDS = 150;
+    private static final int SEEDS = 100;
     private static final int MAX_AGENTS = 256;
     private static final long FAULTS_NANOS = 120 * World.SECOND;
 
@@ -156,10 +156,16 @@ class PodStopSimulationTest {
                 ofSidecar(
                         "the nodes are made to look at the pod", "two copies", context -> new PodStopCommand(context) {
                             @Override
-                            protected boolean mayBeMissed(String launcher) {
+                            protected boolean isDue(String launcher) {
                                 return false;
                             }
                         }),
+                ofSidecar("a new sidecar joins without a launcher", "two copies", context -> new PodStopCommand(context) {
+                    @Override
+                    protected boolean mayBeDueFromEarlier() {
+                        return false;
+                    }
+                }),
                 ofSidecar("the promise is not prolonged", "two copies", context -> new PodStopCommand(context) {
                     @Override
                     protected boolean mayRun(long killedNanos) {

@@ -67,6 +67,12 @@ record SimulatedAgentOptions(
                 Optional.of(TIMING).filter(_ -> whileLeader && simulation.hasStandbyChecks && random.nextInt(4) > 0));
     }
 
+    /** Only the rules of a stop command need this number. */
+    @Override
+    public int launchers() {
+        return isSidecar() && stop.command().isPresent() ? 1 : 0;
+    }
+
     @Override
     public boolean isInjected() {
         return isSidecar();

@@ -139,7 +139,7 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
         if (!repeats && known == Known.NOTHING && !readers.hasAllLaunchers()) {
             return Optional.empty();
         }
-        if (readers.mayMissStopCommand()) {
+        if (readers.mustDelayJoin(lifecycle.watch().isPresent())) {
             return Optional.empty();
         }
         chosen = false;

@@ -112,7 +112,7 @@ public final class LeaveStage extends AgentContextSupport implements MemberLifec
     /** Chooses between leaving and revoking. Returns empty while readers may still give their promises back. */
     private Optional<Kind> chooseKind() {
         Goodbye mode = lifecycle.leaveMode();
-        if (lifecycle.mayMissStopCommand()) {
+        if (mode == Goodbye.REVOKE && lifecycle.isStopCommandDue()) {
             return Optional.of(Kind.REVOKE_RUNNING);
         }
         if (mode != Goodbye.WAIT) {

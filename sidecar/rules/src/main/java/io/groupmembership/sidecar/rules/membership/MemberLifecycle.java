@@ -469,7 +469,7 @@ public final class MemberLifecycle extends AgentContextSupport {
 
     /** Repeats the join in the background, which makes the nodes check whether the pod's application still runs. */
     public void repeatJoin() {
-        if (!readers.mayMissStopCommand()) {
+        if (!readers.mustDelayJoin(true)) {
             network.repeatJoin(joinStage.forSameInstance().request());
         }
     }
@@ -611,8 +611,8 @@ public final class MemberLifecycle extends AgentContextSupport {
         return readers.leaveMode(ended).orLater(shards.leaveMode(ended));
     }
 
-    boolean mayMissStopCommand() {
-        return readers.mayMissStopCommand();
+    boolean isStopCommandDue() {
+        return readers.isStopCommandDue();
     }
 
     private void endAsTakenAway(String reason) {

@@ -14,8 +14,9 @@ import io.groupmembership.sidecar.rules.settings.StopMethod;
  *   <li>The command's processes get SIGKILL earlier, so that the stop command starts before the lease expires.
  *   <li>While the launcher is connected, its promise is prolonged for as long as the stop command may take.
  *   <li>If a launcher has gone without giving its promise back, the stop command may not have run. The nodes would
- *       remove the member at once if they saw that its container has ended. So until that promise expires, the sidecar
- *       sends no request that makes them look at the pod.
+ *       remove the member at once if a join or a leave made them see that its container has ended. So the member
+ *       repeats no join until that promise has expired, and says that its work goes on if it leaves.
+ *   <li>For the same reason, a new instance sends its join only while a launcher is connected.
  * </ol>
  */
 public class PodStopCommand extends AgentContextSupport {
@@ -38,8 +39,13 @@ public class PodStopCommand extends AgentContextSupport {
         return isSet && timer.since(killedNanos).compareTo(StopMethod.COMMAND_TIMEOUT) < 0;
     }
 
-    /** Whether the work of this launcher, which has gone, may go on elsewhere while the next member must still wait. */
-    protected boolean mayBeMissed(String launcher) {
+    /** Whether a stop command may be due for an earlier membership, whose promises this sidecar may not know. */
+    protected boolean mayBeDueFromEarlier() {
+        return isSet;
+    }
+
+    /** Whether this launcher has a promise, which stands for work that only its stop command ends. */
+    protected boolean isDue(String launcher) {
         long promisedNanos = isSet ? member.candidacy().promisedNanos(launcher, timer.now()) : 0;
         timer.wakeIn(promisedNanos);
         return promisedNanos > 0;

@@ -164,12 +164,19 @@ public final class ReaderRegistry extends AgentContextSupport {
                                 .isPresent());
     }
 
-    /** Whether the nodes must not check the pod now, as {@link PodStopCommand} explains. */
-    public boolean mayMissStopCommand() {
-        return lastLauncher
-                .filter(name -> !connected.containsKey(name))
-                .filter(stopCommand::mayBeMissed)
-                .isPresent();
+    /** Whether the pod's launcher has a promise, so that its stop command may not have succeeded yet. */
+    public boolean isStopCommandDue() {
+        return lastLauncher.filter(stopCommand::isDue).isPresent();
+    }
+
+    /**
+     * Whether a join must wait, as {@link PodStopCommand} explains.
+     *
+     * @param isMember whether the join repeats that of the current membership
+     */
+    public boolean mustDelayJoin(boolean isMember) {
+        return lastLauncher.filter(connected::containsKey).isEmpty()
+                && (isMember ? isStopCommandDue() : stopCommand.mayBeDueFromEarlier());
     }
 
     public boolean hasAllLaunchers() {
@@ -264,6 +271,9 @@ public final class ReaderRegistry extends AgentContextSupport {
         public Optional<Answer> nextEvent(boolean isLauncher) {
             if (isLauncher && !belongsToLauncher && !ended) {
                 lastLauncher = Optional.of(name);
+if (stopCommand.mayBeDueFromEarlier()) {
+timer.signalChange();
+}
             }
             belongsToLauncher = isLauncher;
             Optional<Answer> event =
