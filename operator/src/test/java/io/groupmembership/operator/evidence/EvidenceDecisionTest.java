@@ -1,5 +1,10 @@
 package io.groupmembership.operator.evidence;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.groupmembership.operator.pod.PodInfoReader;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.fabric8.kubernetes.api.model.Pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.operator.evidence.EvidenceDecision.ObservedRun;
@@ -66,6 +71,23 @@ class EvidenceDecisionTest {
 
     private static Optional<MirroredMember> member(long incarnation) {
         return Optional.of(new MirroredMember("shop-1", incarnation, Optional.of(UID)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'check,stop-command', false", "check, true"})
+    void theWorkOfAPodWithAStopCommandDoesNotEndWithItsContainers(String commands, boolean ends) {
+        Pod pod = Serialization.unmarshal("""
+                metadata:
+                  name: shop-1
+                  uid: %s
+                  labels: {groupmembership.io/group: payments}
+                  annotations: {groupmembership.io/injected: sidecar}
+                spec:
+                  initContainers: [{name: groupmembership, restartPolicy: Always, args: ["--launcher-runs=%s"]}]
+                  containers: [{name: app}]
+                """.formatted(UID, commands), Pod.class);
+
+        assertThat(EvidenceDecision.endsWithContainers(PodInfoReader.read(pod, _ -> ""))).isEqualTo(ends);
     }
 
     @Nested

@@ -1,5 +1,7 @@
 package io.groupmembership.sidecar.localapi;
 
+import io.groupmembership.sidecar.ManualClock;
+import io.groupmembership.sidecar.check.CheckOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.HostPort;
@@ -56,6 +58,34 @@ class ProbeApiTest {
         assertThat(answer("OPTIONS /leader", state)).startsWith("HTTP/1.1 503");
         assertThat(answer("GET /serving", state)).startsWith("HTTP/1.1 503");
         assertThat(answer("GET /readyz", state)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void aStandbyIsReadyOnceItHasJoinedAndWhileItIsFit() {
+        TestSettings settings = new TestSettings();
+        settings.standbyCheck =
+                Optional.of(new CheckOptions(new CheckOptions.Target.InLauncher(), TIMEOUT, TIMEOUT, 1, TIMEOUT));
+        ManualClock clock = new ManualClock();
+        LockedAgentState state = settings.state(clock);
+        state.update(agent -> agent.standbyCheck().onResult(Optional.empty()));
+        assertThat(fitness("/healthz", "fit", state)).contains("no-member");
+
+        AgentStateDriver.member(state, 17, 3, "b");
+        AgentStateDriver.confirmed(state, 17, clock.nanos() + TIMEOUT.toNanos(), DatagramPath.UDP);
+        assertThat(fitness("/readyz", "fit-member", state)).startsWith("HTTP/1.1 200");
+
+        clock.advance(TIMEOUT);
+        assertThat(fitness("/readyz", "fit", state)).startsWith("HTTP/1.1 200");
+        assertThat(fitness("/readyz", "fit-member", state)).contains("no-member");
+
+        state.update(agent -> agent.standbyCheck().onResult(Optional.of("it lags")));
+        assertThat(fitness("/healthz", "fit", state)).startsWith("HTTP/1.1 503").contains("unfit");
+        assertThat(answer("GET /healthz", state)).as("the liveness probe").startsWith("HTTP/1.1 200");
+    }
+
+    private static String fitness(String path, String value, LockedAgentState state) {
+        String head = "GET " + path + " HTTP/1.0\r\nGm-Standby: " + value + "\r\n\r\n";
+        return new String(ProbeApi.answer(head, false, state).orElseThrow(), StandardCharsets.UTF_8);
     }
 
     /** The agent does not decide about a pod that is being deleted: the operator drains it, or the kubelet stops it. */

@@ -1,5 +1,6 @@
 package io.groupmembership.sidecar.member;
 
+import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.LeaseClock;
@@ -31,6 +32,7 @@ public final class TestSettings implements AgentSettings {
     public volatile StopMethod stop = StopMethod.DEFAULT;
     public volatile List<DeclaredProbe> probes = List.of();
     public volatile List<DeclaredProbe> hooks = List.of();
+    public volatile Optional<CheckOptions> standbyCheck = Optional.empty();
     public volatile Optional<Duration> trial = Optional.empty();
     public volatile Optional<Duration> replacesAfter = Optional.of(Duration.ZERO);
 
@@ -52,6 +54,11 @@ public final class TestSettings implements AgentSettings {
         return new LockedAgentState(
                 this, new RuleFactory(Machine.UNKNOWN, new Random(3)), lines, new ErrorLog(errors), clock);
     }
+
+    @Override
+    public Optional<CheckOptions> standbyCheck() {
+ return standbyCheck;
+}
 
     @Override
     public String group() {

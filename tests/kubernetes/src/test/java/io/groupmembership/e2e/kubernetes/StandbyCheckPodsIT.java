@@ -41,8 +41,12 @@ class StandbyCheckPodsIT {
             awaitNobodyFit(namespace);
             System.out.println(namespace.kubectl("describe", "gmg", "db"));
 
+            assertThat(isReady(namespace, "b")).isFalse();
+
             namespace.kubectl("exec", "b", "-c", "data", "--", "touch", "/dev/shm/synced");
             namespace.await("b is promoted", () -> isPromoted(namespace, "b"));
+            namespace.await("b is ready", () -> isReady(namespace, "b"));
+            assertThat(isReady(namespace, "a")).isFalse();
             namespace.kubectl("delete", "pod", "b");
             awaitNobodyFit(namespace);
             assertThat(isPromoted(namespace, "a")).isFalse();
@@ -50,6 +54,13 @@ class StandbyCheckPodsIT {
             namespace.kubectl("exec", "a", "-c", "data", "--", "touch", "/dev/shm/synced");
             namespace.await("a is promoted", () -> isPromoted(namespace, "a"));
         }
+    }
+
+    private static boolean isReady(Namespace namespace, String pod) {
+        return namespace
+                .kubectl("get", "pod", pod, "-o", "jsonpath={.status.conditions[?(@.type=='Ready')].status}")
+                .strip()
+                .equals("True");
     }
 
     private static void awaitNobodyFit(Namespace namespace) {
