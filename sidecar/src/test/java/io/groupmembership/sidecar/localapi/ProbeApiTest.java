@@ -1,12 +1,12 @@
 package io.groupmembership.sidecar.localapi;
 
-import io.groupmembership.sidecar.ManualClock;
-import io.groupmembership.sidecar.check.CheckOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.clock.BootClock;
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.sidecar.ManualClock;
+import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeRequest;
 import io.groupmembership.sidecar.member.AgentStateDriver;

@@ -169,7 +169,8 @@ class LifecycleLoopTest {
         await().until(() -> !node.amendments().isEmpty());
         assertThat(wouldLead()).isFalse();
         assertThat(node.amendments()).singleElement().satisfies(given -> {
-            assertThat(given.path()).isEqualTo("/v1/namespaces/default/groups/payments/members/a?incarnation=17&report=1");
+            assertThat(given.path())
+                    .isEqualTo("/v1/namespaces/default/groups/payments/members/a?incarnation=17&report=1");
             assertThat(given.body()).isEqualTo("{\"lead\":false,\"token\":17}");
         });
 

@@ -1,7 +1,9 @@
 package io.groupmembership.sidecar.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.groupmembership.protocol.heartbeat.DatagramPath;
+import io.groupmembership.protocol.lease.StopSignal;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.rules.promise.Candidacy.Step;
 import io.groupmembership.sidecar.rules.reader.ReaderRegistry;
@@ -11,7 +13,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
-import io.groupmembership.protocol.lease.StopSignal;
 
 /** How long a sidecar holds the lead for its launcher's stop command. The simulator has the other rules. */
 class PodStopCommandTest {
@@ -40,7 +41,8 @@ class PodStopCommandTest {
     private void pass(int seconds, LockedAgentState state, ReaderRegistry.Reader launcher) {
         for (int i = 0; i < seconds; i++) {
             clock.advance(Duration.ofSeconds(1));
-            AgentStateDriver.confirmed(state, 17, clock.nanos() + Duration.ofSeconds(12).toNanos(), DatagramPath.UDP);
+            AgentStateDriver.confirmed(
+                    state, 17, clock.nanos() + Duration.ofSeconds(12).toNanos(), DatagramPath.UDP);
             var _ = state.apply(_ -> launcher.nextEvent(true));
         }
     }

@@ -1,9 +1,9 @@
 package io.groupmembership.sidecar.member;
 
-import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.LeaseClock;
+import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
@@ -57,8 +57,8 @@ public final class TestSettings implements AgentSettings {
 
     @Override
     public Optional<CheckOptions> standbyCheck() {
- return standbyCheck;
-}
+        return standbyCheck;
+    }
 
     @Override
     public String group() {

@@ -160,12 +160,13 @@ class PodStopSimulationTest {
                                 return false;
                             }
                         }),
-                ofSidecar("a new sidecar joins without a launcher", "two copies", context -> new PodStopCommand(context) {
-                    @Override
-                    protected boolean mayBeDueFromEarlier() {
-                        return false;
-                    }
-                }),
+                ofSidecar(
+                        "a new sidecar joins without a launcher", "two copies", context -> new PodStopCommand(context) {
+                            @Override
+                            protected boolean mayBeDueFromEarlier() {
+                                return false;
+                            }
+                        }),
                 ofSidecar("the promise is not prolonged", "two copies", context -> new PodStopCommand(context) {
                     @Override
                     protected boolean mayRun(long killedNanos) {

@@ -271,9 +271,9 @@ public final class ReaderRegistry extends AgentContextSupport {
         public Optional<Answer> nextEvent(boolean isLauncher) {
             if (isLauncher && !belongsToLauncher && !ended) {
                 lastLauncher = Optional.of(name);
-if (stopCommand.mayBeDueFromEarlier()) {
-timer.signalChange();
-}
+                if (stopCommand.mayBeDueFromEarlier()) {
+                    timer.signalChange();
+                }
             }
             belongsToLauncher = isLauncher;
             Optional<Answer> event =
