@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.member;
 import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.Machine;
 import io.groupmembership.protocol.clock.LeaseClock;
+import io.groupmembership.sidecar.check.CheckOptions;
 import io.groupmembership.sidecar.rules.RuleFactory;
 import io.groupmembership.sidecar.rules.settings.AgentSettings;
 import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
@@ -31,6 +32,7 @@ public final class TestSettings implements AgentSettings {
     public volatile StopMethod stop = StopMethod.DEFAULT;
     public volatile List<DeclaredProbe> probes = List.of();
     public volatile List<DeclaredProbe> hooks = List.of();
+    public volatile Optional<CheckOptions> standbyCheck = Optional.empty();
     public volatile Optional<Duration> trial = Optional.empty();
     public volatile Optional<Duration> replacesAfter = Optional.of(Duration.ZERO);
 
@@ -51,6 +53,11 @@ public final class TestSettings implements AgentSettings {
     public LockedAgentState state(LeaseClock clock, Consumer<String> lines, Consumer<String> errors) {
         return new LockedAgentState(
                 this, new RuleFactory(Machine.UNKNOWN, new Random(3)), lines, new ErrorLog(errors), clock);
+    }
+
+    @Override
+    public Optional<CheckOptions> standbyCheck() {
+        return standbyCheck;
     }
 
     @Override
