@@ -25,7 +25,7 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch]
-  # patch is for the labels of the pod that leads its group, and for the annotations of trials.
+  # patch is for the labels of leaders and fit standbys, and for the annotations of trials.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch, patch]

@@ -152,6 +152,15 @@ final class ObjectChangeDispatcher implements AutoCloseable {
                 .distinct()
                 .filter(service -> cache.boundGroup(service).filter(this::isOwn).isPresent())
                 .forEach(slices::markChanged);
+        // a group without a leader may name a headless Service as the cause
+        after.or(() -> before)
+                .filter(ServiceInfo::headless)
+                .ifPresent(service -> cache.groups()
+                        .all()
+                        .filter(group -> group.status().leader() == null)
+                        .map(GroupObject::key)
+                        .filter(key -> key.namespace().equals(service.namespace()))
+                        .forEach(statuses::refresh));
     }
 
     private void onSliceChanged(Optional<SliceInfo> before, Optional<SliceInfo> after) {

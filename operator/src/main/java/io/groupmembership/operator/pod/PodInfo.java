@@ -105,6 +105,7 @@ public record PodInfo(
             Duration startTimeout,
             boolean handsOverIfUnready,
             boolean hasHook,
+            boolean hasStandbyCheck,
             String deletionCost) {
         /** Most pods share this instance, which saves memory. */
         public static final LeadInfo NONE = new LeadInfo(
@@ -117,6 +118,7 @@ public record PodInfo(
                 0,
                 List.of(),
                 Duration.ZERO,
+                false,
                 false,
                 false,
                 "");
@@ -136,6 +138,10 @@ public record PodInfo(
     /** Whether it has a label of the leader. */
     public boolean hasLeaderLabels() {
         return lead.label().isPresent() || labels.containsKey(MemberPod.SERVING_LABEL);
+    }
+
+    public boolean hasStandbyLabel() {
+        return labels.containsKey(MemberPod.STANDBY_LABEL);
     }
 
     public int heartbeatPort() {

@@ -125,6 +125,7 @@ public final class PodInfoReader {
                 runsWhileLeader ? PodTrial.timeoutOf(pod) : Duration.ZERO,
                 runsWhileLeader && leads.equals(MemberPod.LEAD_WHILE_READY),
                 MemberPod.hasHook(pod),
+                MemberPod.hasStandbyCheck(pod),
                 runsWhileLeader || !leads.isEmpty() ? entry(annotations, MemberPod.DELETION_COST_ANNOTATION) : "");
         return lead.equals(LeadInfo.NONE) ? LeadInfo.NONE : lead;
     }

@@ -305,13 +305,7 @@ final class GroupMirrorTest {
         joinsWith("a", "GM_WHILE_LEADER", "GM_CHECK");
         awaitEndpoints("first", "a");
 
-        view++;
-        node.send("event: view\nid: " + (view + 1) + "\ndata: {\"namespace\":\"shop\",\"group\":\"orders\",\"view\":"
-                + view
-                + ",\"joined\":[],\"left\":[],\"amended\":[{\"memberId\":\"a\",\"incarnation\":1,\"ready\":false,"
-                + "\"leadOrder\":1,\"metadata\":{\"kubernetes.io/pod-uid\":\""
-                + pod("a").get().getMetadata().getUid()
-                + "\"}}]}\n\n");
+        amend("a", 1, "\"ready\":false,\"leadOrder\":1");
 
         awaitEndpoints("first");
         awaitEndpoints("all");
@@ -323,15 +317,54 @@ final class GroupMirrorTest {
     }
 
     private void awaitLabelled(String... pods) {
+        awaitLabel(MemberPod.LEADER_LABEL, pods);
+    }
+
+    private void awaitLabel(String label, String... pods) {
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(kubernetes
                                 .pods()
                                 .inNamespace("shop")
-                                .withLabel(MemberPod.LEADER_LABEL, "orders")
+                                .withLabel(label, "orders")
                                 .list()
                                 .getItems())
                         .extracting(pod -> pod.getMetadata().getName())
-                        .containsExactly(pods));
+                        .containsExactlyInAnyOrder(pods));
+    }
+
+    /** @param fields of the member, in JSON */
+    private void amend(String pod, long incarnation, String fields) {
+        view++;
+        node.send("event: view\nid: " + (view + 1) + "\ndata: {\"namespace\":\"shop\",\"group\":\"orders\",\"view\":"
+                + view + ",\"joined\":[],\"left\":[],\"amended\":[{\"memberId\":\"" + pod + "\",\"incarnation\":"
+                + incarnation + "," + fields + ",\"metadata\":{\"kubernetes.io/pod-uid\":\""
+                + pod(pod).get().getMetadata().getUid() + "\"}}]}\n\n");
+    }
+
+    @Test
+    void onlyFitStandbysHaveTheirLabel() {
+        Stream.of("a", "b", "c").forEach(pod -> joinsWith(pod, "GM_WHILE_LEADER", "GM_STANDBY_CHECK"));
+        joinsWith("unchecked", "GM_WHILE_LEADER");
+        awaitLabel(MemberPod.STANDBY_LABEL, "b", "c");
+
+        amend("c", 3, "\"leadOrder\":0,\"fit\":false");
+        awaitLabel(MemberPod.STANDBY_LABEL, "b");
+
+        leaves("a", 1);
+        awaitLabelled("b");
+        awaitLabel(MemberPod.STANDBY_LABEL);
+
+        amend("c", 3, "\"leadOrder\":9");
+        awaitLabel(MemberPod.STANDBY_LABEL, "c");
+
+        edit(
+                "c",
+                pod -> pod.edit()
+                        .editMetadata()
+                        .removeFromLabels(MemberPod.GROUP_LABEL)
+                        .endMetadata()
+                        .build());
+        awaitLabel(MemberPod.STANDBY_LABEL);
     }
 
     @Test

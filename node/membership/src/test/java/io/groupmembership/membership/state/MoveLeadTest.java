@@ -158,6 +158,23 @@ class MoveLeadTest {
     }
 
     @Test
+    void aStandbyPreemptsOnlyOnceItIsFit() {
+        cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT.preempting(true)));
+        cluster.in(PAYMENTS, agent("a", 1));
+        cluster.in(PAYMENTS, agent("b", 1).withStandbyCheck());
+        prefer("b", 1);
+        for (int second = 0; second < 60; second++) {
+            assertThat(plan()).isEmpty();
+            nowNanos += SECOND;
+        }
+
+        amend("b", new Amendment.Leads(true));
+        assertThat(plan()).isEmpty();
+        nowNanos += LeadPlanner.FIRST_WAIT_NANOS;
+        assertThat(plan()).contains(to("b", true));
+    }
+
+    @Test
     void aTerminatingLeaderIsNotPreempted() {
         cluster.apply(new Command.PutPolicy(PAYMENTS, GroupPolicy.DEFAULT.preempting(true)));
         List.of("a", "b").forEach(id -> cluster.in(PAYMENTS, agent(id, 1)));

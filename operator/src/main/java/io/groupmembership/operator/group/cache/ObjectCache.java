@@ -185,10 +185,11 @@ public final class ObjectCache implements AutoCloseable {
         return labelledPods.of(group).stream().flatMap(uid -> pods.byUid(uid).stream());
     }
 
-    /** Asks the API server for pods with a leader's label but no group's label, which no informer shows. */
-    public List<PodInfo> fetchLeadersWithoutGroup() {
-        String selector = MemberPod.LEADER_LABEL + ",!" + MemberPod.GROUP_LABEL;
-        return watched.list(kubernetes.pods(), all -> all.withLabelSelector(selector)).stream()
+    /** Asks the API server for pods with the label of a leader or a standby but no group's, which no informer shows. */
+    public List<PodInfo> fetchLabelledWithoutGroup() {
+        return Stream.of(MemberPod.LEADER_LABEL, MemberPod.STANDBY_LABEL)
+                .map(label -> label + ",!" + MemberPod.GROUP_LABEL)
+                .flatMap(selector -> watched.list(kubernetes.pods(), all -> all.withLabelSelector(selector)).stream())
                 .map(pod -> PodInfoReader.read(pod, _ -> ""))
                 .toList();
     }

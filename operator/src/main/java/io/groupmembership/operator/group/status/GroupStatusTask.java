@@ -37,10 +37,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
@@ -141,11 +143,14 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
             GroupSummary summary =
                     groups.summary(key, GroupStatus.MAX_MEMBER_IDS).orElse(GroupSummary.NONE);
             Optional<MirroredMember> leader = groups.leader(key);
+            List<PodInfo> unfit = unfitPods(key, groups, pods);
             List<WorkloadProblem> problems = WorkloadProblem.of(
                     memberHealth.problemsOf(key),
                     leader,
                     pods,
-                    own.map(named -> named.status().revisions()).orElse(List.of()));
+                    own.map(named -> named.status().revisions()).orElse(List.of()),
+                    unfit,
+                    leader.isEmpty() ? ColdStartHints.of(pods, unfit, cache::service) : List.of());
             return new ViewSnapshot(
                     groups.isComplete() ? Optional.of(summary) : Optional.empty(),
                     leader.map(MirroredMember::leadOrder),
@@ -182,6 +187,17 @@ public final class GroupStatusTask implements WriteScheduler.Task<GroupKey> {
                         ? now
                         : creation.earliest(key, follower.read(groups -> groups.members(key)), awaited, now),
                 now);
+    }
+
+    private static List<PodInfo> unfitPods(GroupKey key, MirroredGroups groups, List<PodInfo> pods) {
+        Set<UUID> unfit = new HashSet<>();
+        if (pods.stream().anyMatch(pod -> pod.lead().hasStandbyCheck())) {
+            groups.forEachMember(
+                    key, member -> member.podUid().filter(_ -> member.isUnfit()).ifPresent(unfit::add));
+        }
+        return pods.stream()
+                .filter(pod -> pod.shouldBeMember() && unfit.contains(pod.uid()))
+                .toList();
     }
 
     private Optional<Finding> findNetworkBlock(

@@ -33,12 +33,17 @@ public record WorkloadProblem(String reason, String message, String state, Optio
     /**
      * Collects a group's problems, the worst first. Among equally bad ones, those of the pods come first, because they
      * name the cause of what the nodes see.
+     *
+     * @param unfit the pods that fail their standby check
+     * @param hints what may keep those from becoming fit while nobody leads
      */
     public static List<WorkloadProblem> of(
             List<GroupProblem> reported,
             Optional<MirroredMember> leader,
             List<PodInfo> pods,
-            List<RevisionStatus> revisions) {
+            List<RevisionStatus> revisions,
+            List<PodInfo> unfit,
+            List<String> hints) {
         // the nodes don't know the command of a member that joined below format level 8, but its pod does
         boolean leaderHasCommand = pods.stream()
                 .anyMatch(pod -> pod.lead().runsWhileLeader()
@@ -57,8 +62,8 @@ public record WorkloadProblem(String reason, String message, String state, Optio
         boolean isHandover = leaderIsStopping || revisions.stream().anyMatch(RevisionStateMachine::isOnTrial);
         return Stream.of(
                         leader.flatMap(one -> ofLeader(one, pods, current, revisions)).stream(),
-                        current.stream().map(WorkloadProblem::ofNodes),
-                        ofTrials(pods, revisions).stream())
+                        current.stream().map(problem -> ofNodes(problem, hints)),
+                        ofTrials(pods, revisions, unfit).stream())
                 .flatMap(some -> some)
                 .map(problem -> isHandover ? problem.duringHandover() : problem)
                 .sorted(Comparator.comparingInt(problem -> WORST_FIRST.indexOf(problem.state)))
@@ -76,12 +81,14 @@ public record WorkloadProblem(String reason, String message, String state, Optio
         return problems.stream().anyMatch(problem -> problem.state.equals(GroupState.UNAVAILABLE));
     }
 
-    private static WorkloadProblem ofNodes(GroupProblem problem) {
+    private static WorkloadProblem ofNodes(GroupProblem problem, List<String> hints) {
         String state = problem.stopsLead()
                 ? GroupState.UNAVAILABLE
                 : problem.severity().equals(GroupProblem.INFO) ? GroupState.HEALTHY : GroupState.DEGRADED;
-        return new WorkloadProblem(
-                problem.reason(), problem.detail(), state, Optional.of(Instant.parse(problem.since())));
+        String message = problem.reason().equals("NoCandidate") && !hints.isEmpty()
+                ? problem.detail() + "; " + String.join("; ", hints)
+                : problem.detail();
+        return new WorkloadProblem(problem.reason(), message, state, Optional.of(Instant.parse(problem.since())));
     }
 
     private static Optional<WorkloadProblem> ofLeader(
@@ -122,7 +129,8 @@ public record WorkloadProblem(String reason, String message, String state, Optio
                 : Optional.empty();
     }
 
-    private static Optional<WorkloadProblem> ofTrials(List<PodInfo> pods, List<RevisionStatus> revisions) {
+    private static Optional<WorkloadProblem> ofTrials(
+            List<PodInfo> pods, List<RevisionStatus> revisions, List<PodInfo> unfit) {
         Set<String> present = pods.stream()
                 .filter(PodInfo::shouldBeMember)
                 .flatMap(pod -> pod.lead().trial().stream())
@@ -130,9 +138,31 @@ public record WorkloadProblem(String reason, String message, String state, Optio
                 .collect(Collectors.toSet());
         return revisions.stream()
                 .filter(revision -> present.contains(revision.id()))
-                .flatMap(revision -> ofTrial(revision).stream())
+                .flatMap(revision -> ofUnfit(revision, pods, unfit).or(() -> ofTrial(revision)).stream())
                 .min(Comparator.comparingInt((WorkloadProblem problem) -> WORST_FIRST.indexOf(problem.state))
                         .thenComparing(WorkloadProblem::message));
+    }
+
+    /** Reports a revision that waits for its trial because all its pods are unfit. */
+    private static Optional<WorkloadProblem> ofUnfit(RevisionStatus revision, List<PodInfo> pods, List<PodInfo> unfit) {
+        List<PodInfo> own = pods.stream()
+                .filter(pod -> pod.shouldBeMember()
+                        && pod.lead()
+                                .trial()
+                                .filter(trial -> trial.revision().id().equals(revision.id()))
+                                .isPresent())
+                .toList();
+        if (!revision.phase().equals(RevisionStatus.UNTRIED) || !unfit.containsAll(own)) {
+            return Optional.empty();
+        }
+        return own.stream()
+                .min(Comparator.comparing(PodInfo::name))
+                .flatMap(pod -> ofOperator(
+                        "AwaitingFitPod",
+                        "the trial of revision " + revision.name() + " begins once one of its pods passes its standby"
+                                + " check. See kubectl logs -n " + pod.namespace() + " " + pod.name() + " -c "
+                                + MemberPod.SIDECAR_NAME,
+                        GroupState.HEALTHY));
     }
 
     private static Optional<WorkloadProblem> ofTrial(RevisionStatus revision) {

@@ -6,6 +6,7 @@ import io.groupmembership.operator.group.cache.ObjectCache;
 import io.groupmembership.operator.group.client.PodPatcher;
 import io.groupmembership.operator.group.follow.ClusterFollower;
 import io.groupmembership.operator.group.follow.GroupKey;
+import io.groupmembership.operator.group.follow.MemberRun;
 import io.groupmembership.operator.group.follow.MirroredGroups;
 import io.groupmembership.operator.group.follow.MirroredMember;
 import io.groupmembership.operator.group.queue.MirrorMetrics;
@@ -16,15 +17,20 @@ import io.groupmembership.operator.group.slice.DesiredEndpoints;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.pod.PodInfo;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Keeps the label {@value MemberPod#LEADER_LABEL} on the pod that leads each group, and on no other, and
- * {@value MemberPod#SERVING_LABEL} on it while it should get traffic. A turn writes one
- * pod, and removes a label before it adds one. The pod's change then causes the next turn.
+ * {@value MemberPod#SERVING_LABEL} on it while it should get traffic. Fit standbys get
+ * {@value MemberPod#STANDBY_LABEL}. A turn writes one pod: it removes a leader's label before it adds one, and turns to
+ * the standbys last. The pod's change then causes the next turn.
  */
 public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
     /**
@@ -58,7 +64,7 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
     public Stream<GroupKey> onPodChanged(Optional<PodInfo> before, Optional<PodInfo> after) {
         before.filter(pod -> after.isEmpty()
                         && isOwn(pod)
-                        && pod.hasLeaderLabels()
+                        && (pod.hasLeaderLabels() || pod.hasStandbyLabel())
                         && !pod.status().terminating())
                 .ifPresent(pod -> vanished.set(ObjectCache.groupOf(pod), pod, true));
         boolean same = before.isPresent()
@@ -67,6 +73,7 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                 && before.get().group().equals(after.get().group())
                 && before.get().labels().equals(after.get().labels())
                 && before.get().lead().deletionCost().equals(after.get().lead().deletionCost())
+                && before.get().run().equals(after.get().run())
                 && !DesiredEndpoints.differ(before.get(), after.get());
         return same
                 ? Stream.of()
@@ -75,10 +82,10 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                         .map(ObjectCache::groupOf);
     }
 
-    /** Looks for leaders that lost their group's label before this task began, and reports their groups. */
+    /** Looks for labelled pods that lost their group's label before this task began, and reports their groups. */
     public Decision findVanished(Consumer<GroupKey> needsTurn) {
         return new Decision.Write(() -> {
-            cache.fetchLeadersWithoutGroup().stream()
+            cache.fetchLabelledWithoutGroup().stream()
                     .flatMap(pod -> onPodChanged(Optional.of(pod), Optional.empty()))
                     .forEach(needsTurn);
             return Outcome.DONE;
@@ -117,9 +124,41 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
                         || !pod.labels()
                                 .getOrDefault(MemberPod.SERVING_LABEL, "")
                                 .equals(serves)
+                        || pod.hasStandbyLabel()
                         || !deletionCost(pod, true).isEmpty())
                 .<Decision>map(pod -> new Decision.Write(() -> label(pod, group.name(), serves)))
-                .orElse(Decision.Nothing.NO_RECHECK);
+                .orElseGet(() -> labelStandby(group, member));
+    }
+
+    /** Corrects the first pod whose standby label is missing or wrong. */
+    private Decision labelStandby(GroupKey group, Optional<MirroredMember> leader) {
+        List<PodInfo> pods = cache.podsOf(group).stream()
+                .filter(pod -> isOwn(pod) && (pod.lead().hasStandbyCheck() || pod.hasStandbyLabel()))
+                .toList();
+        if (pods.isEmpty()) {
+            return Decision.Nothing.NO_RECHECK;
+        }
+        Set<UUID> fit = follower.read(groups -> groups.members(group)).stream()
+                .filter(member -> !leader.map(MirroredMember::incarnation).equals(Optional.of(member.incarnation())))
+                .flatMap(member -> podOf(member, group).filter(pod -> isFitStandby(member, pod)).stream())
+                .map(PodInfo::uid)
+                .collect(Collectors.toSet());
+        for (PodInfo pod : pods) {
+            String wanted = fit.contains(pod.uid()) ? group.name() : "";
+            if (!pod.labels().getOrDefault(MemberPod.STANDBY_LABEL, "").equals(wanted)) {
+                return new Decision.Write(() -> write(pod, Map.of(MemberPod.STANDBY_LABEL, wanted), Map.of()));
+            }
+        }
+        return Decision.Nothing.NO_RECHECK;
+    }
+
+    /** A standby with a check has a place in line only while it passes that check. */
+    private static boolean isFitStandby(MirroredMember member, PodInfo pod) {
+        return pod.lead().hasStandbyCheck()
+                && pod.shouldBeMember()
+                && member.leadOrder() != 0
+                && !member.isDrained()
+                && (member.run() == 0 || MemberRun.isCurrent(member, pod));
     }
 
     /** Finds the member's pod. Members report the UID themselves, so its cluster, group and name must match too. */
@@ -147,16 +186,20 @@ public final class LeaderLabelTask implements WriteScheduler.Task<GroupKey> {
     }
 
     /**
-     * Writes the leader's labels and the deletion cost of a pod.
+     * Writes the leader's labels and the deletion cost of a pod, and removes the label of a standby.
      *
      * @param leads the name of the group, or empty to remove the label; the same for serves
      */
     private Outcome label(PodInfo pod, String leads, String serves) {
+        return write(
+                pod,
+                Map.of(MemberPod.LEADER_LABEL, leads, MemberPod.SERVING_LABEL, serves, MemberPod.STANDBY_LABEL, ""),
+                deletionCost(pod, !leads.isEmpty()));
+    }
+
+    private Outcome write(PodInfo pod, Map<String, String> labels, Map<String, String> annotations) {
         return metrics.runAndCount("leader-label", () -> {
-            patcher.label(
-                    pod,
-                    Map.of(MemberPod.LEADER_LABEL, leads, MemberPod.SERVING_LABEL, serves),
-                    deletionCost(pod, !leads.isEmpty()));
+            patcher.label(pod, labels, annotations);
             return Outcome.DONE;
         });
     }

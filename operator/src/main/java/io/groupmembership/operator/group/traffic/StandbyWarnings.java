@@ -101,11 +101,14 @@ public record StandbyWarnings(ObjectCache cache, EventWriter events, InstantSour
 
     /**
      * Returns the group whose standbys this Service selects, if any. Headless Services are exempt, because they usually
-     * exist to give all pods their names.
+     * exist to give all pods their names. So are those that ask for the fit standbys.
      */
     static Optional<String> groupOfStandbys(ServiceInfo service, List<PodInfo> pods) {
         Map<String, String> selector = service.selector();
-        if (selector.isEmpty() || service.headless() || selector.containsKey(MemberPod.LEADER_LABEL)) {
+        if (selector.isEmpty()
+                || service.headless()
+                || selector.containsKey(MemberPod.LEADER_LABEL)
+                || selector.containsKey(MemberPod.STANDBY_LABEL)) {
             return Optional.empty();
         }
         List<String> groups = pods.stream()

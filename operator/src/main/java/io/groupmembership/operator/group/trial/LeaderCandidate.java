@@ -64,6 +64,14 @@ record LeaderCandidate(PodInfo pod, Optional<MirroredMember> member, boolean lea
                         .isPresent();
     }
 
+    /**
+     * Whether the pod would get the lead if the leader stopped now. A pod that is drained for a trial would not, and
+     * only the end of its drain shows whether it is fit. Neither would one that pauses after a failure.
+     */
+    boolean isInLine() {
+        return canLead() && token() != 0 && !pod.lead().drainedForTrial();
+    }
+
     boolean serves() {
         return leads
                 && pod.status().ready()

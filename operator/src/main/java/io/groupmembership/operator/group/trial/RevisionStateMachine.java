@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A revision has passed once one of its pods is ready, which its sidecar allows after it has led and worked for a
  *       time. It has also passed if one of its pods leads without a trial, as a webhook of 0.6.0 allowed by default.
- *   <li>One pod at a time is on trial: the leader if it is untried, or else the newest untried one.
+ *   <li>One pod at a time is on trial: the leader if it is untried, or else the newest untried one that is
+ *       in line for the lead. So a standby may take any time to become fit.
  *   <li>A trial fails if the container ends, the pod gives up the lead, or its time is up. If that happens quickly, the
  *       revision has three attempts. An end that the program has not caused does not count.
  *   <li>A failed revision starts afresh if its pod is deleted, but not if it is evicted. It is also tried again, with
@@ -235,7 +236,8 @@ public record RevisionStateMachine(
     private Optional<RevisionStatus> beginTrial() {
         return stored.stream()
                 .flatMap(revision -> podsOf(revision)
-                        .filter(pod -> pod.canLead() && isDue(revision, pod))
+                        .filter(pod -> pod.pod().lead().drainedForTrial() ? pod.canLead() : pod.isInLine())
+                        .filter(pod -> isDue(revision, pod))
                         .map(pod -> Map.entry(pod, revision)))
                 .max(Map.Entry.comparingByKey(Comparator.comparing(LeaderCandidate::leads)
                         .thenComparing(candidate -> candidate.pod().status().createdAt())))
@@ -296,7 +298,7 @@ public record RevisionStateMachine(
             if (tried.leads()) {
                 return enterPhase(revision, LEADING, tried);
             }
-            return !tried.canLead() && hasLasted(revision, SETTLE_TIME)
+            return !tried.isInLine() && hasLasted(revision, SETTLE_TIME)
                     ? endTrial(revision, false, 0, "its pod can't lead")
                     : revision;
         }

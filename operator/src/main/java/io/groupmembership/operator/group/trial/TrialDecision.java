@@ -29,6 +29,7 @@ import java.util.Optional;
  *       trial.
  *   <li>If the group preempts, pods with a higher priority are drained before they would interrupt a trial.
  *   <li>Between trials, a leader that stays unready hands over to an established pod, if it has asked for that.
+ *   <li>A leader is drained or asked to hand over only for a pod that is in line for the lead.
  * </ol>
  *
  * @param preempts whether a member with a higher priority takes the lead back
@@ -116,7 +117,7 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
 
     private Optional<Step> moveTo(RevisionStatus trial) {
         return tried(trial)
-                .filter(_ -> trial.phase().equals(WAITING) && isSettled(trial))
+                .filter(candidate -> trial.phase().equals(WAITING) && isSettled(trial) && candidate.isInLine())
                 .map(candidate -> new Step.MoveLead(candidate.pod(), Optional.empty()));
     }
 
@@ -131,7 +132,7 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
                 .findFirst()
                 .flatMap(leader -> revisions
                         .established()
-                        .filter(candidate -> candidate.canLead()
+                        .filter(candidate -> candidate.isInLine()
                                 && candidate.pod().status().ready()
                                 && candidate.token() > leader.token())
                         .min(Comparator.comparingLong(LeaderCandidate::token))
@@ -144,13 +145,15 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
      * straight to a pod that should have it.
      */
     private Optional<Step> updateDrains(Optional<RevisionStatus> trial) {
-        boolean hasEstablished = hasEstablished();
+        List<LeaderCandidate> established = revisions.established().toList();
         Optional<LeaderCandidate> tried = trial.flatMap(this::tried);
         return revisions
                 .livePods()
                 .filter(candidate -> candidate.pod().lead().drainedForTrial()
-                        != ((hasEstablished && isIn(candidate, FAILED, PREVIEW))
+                        != ((isIn(candidate, FAILED, PREVIEW)
+                                        && established.stream().anyMatch(other -> mayReplace(other, candidate)))
                                 || tried.filter(other -> !other.equals(candidate)
+                                                && mayReplace(other, candidate)
                                                 && blocksTrial(candidate, other, trial.orElseThrow()))
                                         .isPresent()))
                 .min(Comparator.comparing((LeaderCandidate candidate) ->
@@ -160,6 +163,11 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
                         candidate.pod(),
                         PodTrial.HOLD_ANNOTATION,
                         candidate.pod().lead().drainedForTrial() ? "" : "true"));
+    }
+
+    /** Whether a pod may be drained in favour of the successor. A drain stops a leader, so that needs one in line. */
+    private static boolean mayReplace(LeaderCandidate successor, LeaderCandidate drained) {
+        return drained.leads() && !drained.pod().lead().drainedForTrial() ? successor.isInLine() : successor.canLead();
     }
 
     /**

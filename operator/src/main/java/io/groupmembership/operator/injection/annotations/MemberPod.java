@@ -35,6 +35,9 @@ public final class MemberPod {
     /** Like {@link #LEADER_LABEL}, but present only while that pod should get traffic. */
     public static final String SERVING_LABEL = ApiGroup.NAME + "/serving";
 
+    /** Set by the operator on each standby that passes its standby check; its value is the group's name. */
+    public static final String STANDBY_LABEL = ApiGroup.NAME + "/standby";
+
     public static final String CLUSTER_ANNOTATION = ApiGroup.NAME + "/cluster";
     public static final String STARTUP_ANNOTATION = ApiGroup.NAME + "/startup";
     public static final String READINESS_ANNOTATION = ApiGroup.NAME + "/readiness";

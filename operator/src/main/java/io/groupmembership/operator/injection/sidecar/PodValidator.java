@@ -69,6 +69,11 @@ public final class PodValidator {
                         "label " + label + " must be removed: the operator sets it on the pod that leads");
             }
         }
+        if (MemberPod.labels(pod).containsKey(MemberPod.STANDBY_LABEL)) {
+            throw new AdmissionDeniedException(
+                    Reason.INVALID_LABEL,
+                    "label " + MemberPod.STANDBY_LABEL + " must be removed: the operator sets it on fit standbys");
+        }
         PodSpec spec = MemberPod.spec(pod);
         if (spec.getOs() != null && "windows".equals(spec.getOs().getName())) {
             throw new AdmissionDeniedException(

@@ -40,6 +40,7 @@ public final class MemberCases {
                 Duration.ZERO,
                 false,
                 false,
+                false,
                 "");
     }
 }

@@ -104,7 +104,7 @@ final class GroupHealthTest {
                 }
             }
         }
-        facts.problems = WorkloadProblem.of(reported, leader, infos, List.of());
+        facts.problems = WorkloadProblem.of(reported, leader, infos, List.of(), List.of(), List.of());
         var roster = new MemberPodSummary.Builder(
                 infos,
                 leader,

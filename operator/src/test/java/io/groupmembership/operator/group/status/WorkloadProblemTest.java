@@ -33,7 +33,8 @@ class WorkloadProblemTest {
                 MirroredMember.fingerprint(RUNNING.run().orElseThrow()),
                 "",
                 new MirroredMember.LeadStatus(false, true, 7, runsWhileLeader));
-        return WorkloadProblem.of(reported, Optional.of(leader), List.of(pods), revisions).stream()
+        return WorkloadProblem.of(reported, Optional.of(leader), List.of(pods), revisions, List.of(), List.of())
+                .stream()
                 .map(one -> one.state() + " " + one.reason())
                 .toList();
     }
@@ -93,6 +94,7 @@ class WorkloadProblemTest {
                 0,
                 List.of(),
                 Duration.ZERO,
+                false,
                 false,
                 false,
                 "");

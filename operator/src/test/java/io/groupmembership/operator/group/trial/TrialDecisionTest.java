@@ -51,12 +51,36 @@ class TrialDecisionTest extends TrialSimulation {
                         "delete pod b1");
     }
 
+    @Test
+    void theGroupShowsThatATrialWaitsForAFitPod() {
+        passed("a1");
+        passed("a2").isFit = false;
+        at(0);
+        assertThat(problems()).isEmpty();
+
+        add("b1").isFit = false;
+        at(1);
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.reason()).isEqualTo("AwaitingFitPod");
+            assertThat(problem.message()).contains("revision b", "standby check", "kubectl logs -n shop b1");
+        });
+
+        add("b2");
+        at(2);
+        assertThat(problems()).map(WorkloadProblem::reason).containsExactly("OnTrial");
+    }
+
     private List<WorkloadProblem> problems() {
         return WorkloadProblem.of(
                 List.of(),
                 Optional.empty(),
                 pods.values().stream().map(one -> contender(one).pod()).toList(),
-                stored);
+                stored,
+                pods.values().stream()
+                        .filter(one -> !one.isFit)
+                        .map(one -> contender(one).pod())
+                        .toList(),
+                List.of());
     }
 
     @Test
@@ -173,22 +197,6 @@ class TrialDecisionTest extends TrialSimulation {
 
         assertThat(at(0)).isEqualTo("b2");
         assertThat(add("b2").state()).isEmpty();
-    }
-
-    @Test
-    void noLeaderIsDrainedForAStandbyThatIsNotFit() {
-        passed("a1");
-        add("b1").isFit = false;
-        assertThat(at(0)).isEmpty();
-        assertThat(at(100)).isEmpty();
-        assertThat(held()).isEmpty();
-
-        add("b1").isFit = true;
-        assertThat(at(101)).isEqualTo("b1");
-
-        add("b1").isFit = false;
-        assertThat(at(110)).isEmpty();
-        assertThat(held()).isEmpty();
     }
 
     @Test

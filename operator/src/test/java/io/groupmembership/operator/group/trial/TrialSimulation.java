@@ -38,7 +38,11 @@ class TrialSimulation {
         int sidecarRestarts;
         boolean isPreview;
         boolean works = true;
+        boolean hasStandbyCheck;
         boolean isFit = true;
+        boolean hasToken = true;
+        boolean isDrainedByUser;
+        boolean isMember = true;
         boolean handsOver;
         boolean hasHook;
         long token = 1;
@@ -160,16 +164,17 @@ class TrialSimulation {
                         Duration.ofSeconds(70),
                         model.handsOver,
                         model.hasHook,
+                        model.hasStandbyCheck,
                         ""));
+        // as at the nodes: a drained standby is out of line, and nobody can tell whether it is fit
+        boolean drained = model.isHeld() || model.isDrainedByUser;
+        boolean isInLine = leader.equals(model.name) || (model.isFit && model.hasToken && !drained);
+        var status = new MirroredMember.LeadStatus(
+                drained, model.works, isInLine ? model.token : 0, true, model.isFit || drained);
         return new LeaderCandidate(
                 pod,
-                Optional.of(new MirroredMember(
-                        model.name,
-                        model.incarnation,
-                        Optional.of(uid),
-                        0,
-                        "",
-                        new MirroredMember.LeadStatus(model.isHeld(), model.works, model.token, true, model.isFit))),
+                Optional.of(new MirroredMember(model.name, model.incarnation, Optional.of(uid), 0, "", status))
+                        .filter(_ -> model.isMember),
                 leader.equals(model.name),
                 model.answers);
     }
