@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types the guide to a Redis pair, and fails it over while the replica has the data, and while it is empty. */
+/** Types the guide to a Redis pair, and fails it over while the replica has all data, old data, and none. */
 @Tag("long")
 @ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "curl", "jq", "pkill", "redis"})
@@ -54,17 +54,70 @@ class RedisPairIT {
         awaitFit(terminal, first);
         failOver("the primary's Redis is killed", () -> kill(terminal, second), first);
 
-        // the other server comes back empty, and can't sync
-        assertThat(redis(first, "acl setuser default -psync -sync")).isEqualTo("OK");
-        terminal.type(new ManualCommand("rm -r r" + second + "/*", ""));
         start(terminal, second);
-        long promotions = promotions(second);
-        kill(terminal, first);
-        terminal.type(new ManualCommand("until ./gm check | grep 'no standby is fit'; do sleep 1; done", ""));
-
-        failOver("the primary's Redis comes back", () -> start(terminal, first), first);
-        assertThat(promotions(second)).isEqualTo(promotions);
         awaitFit(terminal, second);
+
+        aPlannedMoveWaitsForAReplicaThatLags(terminal, first, second);
+        aRestartedReplicaIsNotPromoted(terminal, second, first);
+        anEmptyReplicaIsNotPromoted(terminal, second, first);
+    }
+
+    @Test
+    void theSampleHasTheSameScript() throws IOException {
+        assertThat(Files.readString(BuildHome.PATH.resolve("deploy/samples/redis.yaml")))
+                .contains("  pair.sh: |\n"
+                        + DocsExampleFile.read(PAGE, "pair.sh").replaceAll("(?m)^(?=.)", "    ") + "---\n");
+    }
+
+    private static void aPlannedMoveWaitsForAReplicaThatLags(Terminal terminal, int primary, int replica)
+            throws IOException {
+        refuseSyncs(primary);
+        assertThat(redis(primary, "set late write")).isEqualTo("OK");
+        long promotions = promotions(primary);
+        terminal.type(new ManualCommand("./gm lead redis r" + replica + " || true", ""));
+        await("somebody is promoted")
+                .until(() -> writes(replica) || (promotions(primary) > promotions && writes(primary)));
+        assertThat(writes(replica))
+                .as("the replica that lacks a write is the primary")
+                .isFalse();
+
+        assertThat(redis(primary, "acl setuser default +psync +sync")).isEqualTo("OK");
+        awaitFit(terminal, replica);
+        failOver("gm lead", () -> terminal.type(new ManualCommand("./gm lead redis r" + replica, "leads")), replica);
+        assertThat(redis(replica, "get late")).isEqualTo("write");
+        awaitFit(terminal, primary);
+    }
+
+    private static void aRestartedReplicaIsNotPromoted(Terminal terminal, int primary, int replica) throws IOException {
+        refuseSyncs(primary);
+        kill(terminal, replica);
+        start(terminal, replica);
+        await("the replica has its old data")
+                .until(() -> redis(replica, "get term").equals(redis(primary, "get term")));
+        onlyThePrimaryResumes(terminal, primary, replica);
+    }
+
+    private static void anEmptyReplicaIsNotPromoted(Terminal terminal, int primary, int replica) throws IOException {
+        refuseSyncs(primary);
+        kill(terminal, replica);
+        terminal.type(new ManualCommand("rm -r r" + replica + "/*", ""));
+        start(terminal, replica);
+        onlyThePrimaryResumes(terminal, primary, replica);
+    }
+
+    private static void onlyThePrimaryResumes(Terminal terminal, int primary, int replica) throws IOException {
+        long promotions = promotions(replica);
+        kill(terminal, primary);
+        terminal.type(new ManualCommand("until ./gm check | grep 'no standby is fit'; do sleep 1; done", ""));
+        failOver("the primary's Redis comes back", () -> start(terminal, primary), primary);
+        assertThat(promotions(replica)).isEqualTo(promotions);
+        awaitFit(terminal, replica);
+    }
+
+    /** Disconnects the replica, until the primary allows syncs again or restarts. */
+    private static void refuseSyncs(int primary) throws IOException {
+        assertThat(redis(primary, "acl setuser default -psync -sync")).isEqualTo("OK");
+        assertThat(redis(primary, "client kill type replica")).isEqualTo("1");
     }
 
     private interface Step {
@@ -83,9 +136,10 @@ class RedisPairIT {
     private static void awaitFit(Terminal terminal, int port) throws IOException {
         int other = 6381 + 6382 - port;
         await("the replica has synced")
-                .until(() -> redis(port, "get term").equals(redis(other, "get term"))
+                .until(() -> redis(port, "info replication").contains("master_link_status:up")
+                        && redis(port, "get term").equals(redis(other, "get term"))
                         && redis(port, "get greeting").equals("hello"));
-        terminal.type(new ManualCommand("./gm members redis", "standing by"));
+        terminal.type(new ManualCommand("until ./gm members redis | grep 'standing by'; do sleep 0.2; done", ""));
     }
 
     private static void kill(Terminal terminal, int port) throws IOException {
@@ -101,7 +155,7 @@ class RedisPairIT {
 
     private static long promotions(int port) throws IOException {
         return Files.readAllLines(directory.resolve("r" + port + ".log")).stream()
-                .filter(line -> line.startsWith("leading "))
+                .filter(line -> line.startsWith("started "))
                 .count();
     }
 
