@@ -106,6 +106,7 @@ public record PodInfo(
             boolean handsOverIfUnready,
             boolean hasHook,
             boolean hasStandbyCheck,
+            boolean hasStopCommand,
             String deletionCost) {
         /** Most pods share this instance, which saves memory. */
         public static final LeadInfo NONE = new LeadInfo(
@@ -118,6 +119,7 @@ public record PodInfo(
                 0,
                 List.of(),
                 Duration.ZERO,
+                false,
                 false,
                 false,
                 false,

@@ -97,6 +97,7 @@ class WorkloadProblemTest {
                 false,
                 false,
                 false,
+                false,
                 "");
 
         assertThat(problems(MemberPodSummaryTest.pod(1, false, false, new ContainerState.Running(), lead)))

@@ -38,7 +38,6 @@ class TrialSimulation {
         int sidecarRestarts;
         boolean isPreview;
         boolean works = true;
-        boolean hasStandbyCheck;
         boolean isFit = true;
         boolean hasToken = true;
         boolean isDrainedByUser;
@@ -164,7 +163,8 @@ class TrialSimulation {
                         Duration.ofSeconds(70),
                         model.handsOver,
                         model.hasHook,
-                        model.hasStandbyCheck,
+                        false,
+                        false,
                         ""));
         // as at the nodes: a drained standby is out of line, and nobody can tell whether it is fit
         boolean drained = model.isHeld() || model.isDrainedByUser;
