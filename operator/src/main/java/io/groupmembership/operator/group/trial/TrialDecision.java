@@ -167,7 +167,8 @@ record TrialDecision(RevisionStateMachine revisions, boolean preempts) {
 
     /** Whether a pod may be drained in favour of the successor. A drain stops a leader, so that needs one in line. */
     private static boolean mayReplace(LeaderCandidate successor, LeaderCandidate drained) {
-        return drained.leads() && !drained.pod().lead().drainedForTrial() ? successor.isInLine() : successor.canLead();
+        boolean stopsLeader = drained.leads() && !drained.pod().lead().drainedForTrial();
+        return stopsLeader ? successor.isInLine() : successor.canLead();
     }
 
     /**
