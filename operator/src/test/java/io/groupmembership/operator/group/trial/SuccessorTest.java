@@ -15,7 +15,7 @@ class SuccessorTest extends TrialSimulation {
     /** Longer than any time limit of a trial. */
     private static final int LONG_WAIT = 3_600;
 
-    private enum Way {
+    enum Way {
         TRIAL,
         TRIAL_AGAINST_A_HIGHER_PRIORITY,
         END_OF_A_FAILED_TRIAL,
@@ -23,7 +23,7 @@ class SuccessorTest extends TrialSimulation {
         UNREADY_LEADER
     }
 
-    private enum State {
+    enum State {
         FIT,
         UNFIT,
         /** It pauses after a failed check of its command. */
