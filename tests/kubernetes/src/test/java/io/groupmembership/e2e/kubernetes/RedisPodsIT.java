@@ -113,9 +113,9 @@ class RedisPodsIT {
 
     @Order(1)
     @ParameterizedTest
-    @CsvSource({"2, 0", "2, 1", "3, 0", "3, 2", "2, 0"})
-    void aRollout(int size, int primary) {
-        arrange(size, primary);
+    @ValueSource(ints = {0, 1})
+    void aRolloutOfTwoPods(int primary) {
+        arrange(2, primary);
         losesNothing("a rollout", this::restart);
     }
 
@@ -161,6 +161,14 @@ class RedisPodsIT {
 
     @Order(5)
     @ParameterizedTest
+    @ValueSource(ints = {0, 2, 1})
+    void aRolloutOfThreePods(int primary) {
+        arrange(3, primary);
+        losesNothing("a rollout", this::restart);
+    }
+
+    @Order(6)
+    @ParameterizedTest
     @ValueSource(strings = {"redis", "role", "groupmembership"})
     void aContainerOfThePrimaryIsKilled(String container) {
         arrange(2, 0);
@@ -169,7 +177,7 @@ class RedisPodsIT {
                 () -> changingTheLeader(() -> namespace.kill(pod(0), container)));
     }
 
-    @Order(6)
+    @Order(7)
     @Test
     void thePrimaryIsCutOff() {
         arrange(2, 0);
@@ -184,7 +192,7 @@ class RedisPodsIT {
         });
     }
 
-    @Order(7)
+    @Order(8)
     @ParameterizedTest
     @CsvSource({"2, 1, false", "3, 0, true"})
     void allPodsAreDeleted(int size, int primary, boolean duringHandover) {
@@ -198,7 +206,7 @@ class RedisPodsIT {
     }
 
     /** The script's key needs a valid token, which only new pods have then. */
-    @Order(8)
+    @Order(9)
     @Test
     void aRolloutAfterTheAccountIsRecreated() {
         arrange(2, 0);
