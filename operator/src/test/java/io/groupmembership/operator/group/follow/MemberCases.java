@@ -41,6 +41,7 @@ public final class MemberCases {
                 false,
                 false,
                 false,
+                false,
                 "");
     }
 }

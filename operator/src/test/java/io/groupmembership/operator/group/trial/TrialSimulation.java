@@ -39,6 +39,9 @@ class TrialSimulation {
         boolean isPreview;
         boolean works = true;
         boolean isFit = true;
+        boolean hasToken = true;
+        boolean isDrainedByUser;
+        boolean isMember = true;
         boolean handsOver;
         boolean hasHook;
         long token = 1;
@@ -161,16 +164,17 @@ class TrialSimulation {
                         model.handsOver,
                         model.hasHook,
                         false,
+                        false,
                         ""));
+        // as at the nodes: a drained standby is out of line, and nobody can tell whether it is fit
+        boolean drained = model.isHeld() || model.isDrainedByUser;
+        boolean isInLine = leader.equals(model.name) || (model.isFit && model.hasToken && !drained);
+        var status = new MirroredMember.LeadStatus(
+                drained, model.works, isInLine ? model.token : 0, true, model.isFit || drained);
         return new LeaderCandidate(
                 pod,
-                Optional.of(new MirroredMember(
-                        model.name,
-                        model.incarnation,
-                        Optional.of(uid),
-                        0,
-                        "",
-                        new MirroredMember.LeadStatus(model.isHeld(), model.works, model.token, true, model.isFit))),
+                Optional.of(new MirroredMember(model.name, model.incarnation, Optional.of(uid), 0, "", status))
+                        .filter(_ -> model.isMember),
                 leader.equals(model.name),
                 model.answers);
     }
