@@ -3,7 +3,6 @@
 #include "launcher.h"
 
 #include <fcntl.h>
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,7 +24,9 @@
 struct order {
     char ticket[48];
     int is_startup;
-    int64_t millis;
+    int seconds;
+    // only a check has a fraction
+    int millis;
 };
 
 // Returns the status, or 0 without an answer. The kubelet ends this process at the probe's own time limit.
@@ -39,7 +40,8 @@ static int ask(int port, const char *request, struct order *order) {
         call_advance(&call);
         for (const char *line; call.status != 0 && (line = call_line(&call)) != NULL;) {
             if (call.status == STATUS_RUN) {
-                (void)sscanf(line, "run %47s %d %" SCNd64, order->ticket, &order->is_startup, &order->millis);
+                (void)sscanf(line, "run %47s %d %d.%3d", order->ticket, &order->is_startup, &order->seconds,
+                             &order->millis);
             } else if (strncmp(line, "failed: ", 8) == 0) {
                 say("%s", line + 8);
             }
@@ -100,7 +102,7 @@ static int attempt(const struct probe *probe, int signals) {
     char **own = probe->words + probe->startup_words;
     char *first = own[0];
     own[0] = order.is_startup ? NULL : first;
-    int exit_code = run_within(signals, order.is_startup ? probe->words : own, order.millis);
+    int exit_code = run_within(signals, order.is_startup ? probe->words : own, order.seconds * 1000LL + order.millis);
     own[0] = first;
     if (is_check(probe)) {
         kill_leftovers();

@@ -10,6 +10,7 @@ import io.groupmembership.sidecar.rules.pod.PodProbes;
 import io.groupmembership.sidecar.rules.settings.DeclaredProbe;
 import java.io.Closeable;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -90,7 +91,7 @@ public final class ForwardedProbes implements Closeable {
                         "text/plain",
                         "run " + token + "." + probe.kind()
                                 + (probe.kind() == DeclaredProbe.Kind.STARTUP ? " 1 " : " 0 ")
-                                + probe.timeout().toMillis() + "\n");
+                                + probe.timeout().toSeconds() + "\n");
             case PodProbes.Attempt attempt -> {
                 response.setTimeout(attempt.probe().timeout().plus(RESPONSE_TIMEOUT));
                 try {
@@ -117,7 +118,8 @@ public final class ForwardedProbes implements Closeable {
                     order.isPresent() ? 202 : 425,
                     "text/plain",
                     order.map(one -> "run " + one.ticket() + " 0 "
-                                    + one.timeout().toMillis() + "\n")
+                                    + BigDecimal.valueOf(one.timeout().toMillis(), 3)
+                                            .toPlainString() + "\n")
                             .orElse("ask again\n"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
