@@ -1,12 +1,9 @@
 package io.groupmembership.operator.evidence;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.groupmembership.operator.pod.PodInfoReader;
-import io.fabric8.kubernetes.client.utils.Serialization;
-import io.fabric8.kubernetes.api.model.Pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.groupmembership.operator.evidence.EvidenceDecision.ObservedRun;
 import io.groupmembership.operator.evidence.EvidenceDecision.PodLookup;
 import io.groupmembership.operator.group.follow.MirroredMember;
@@ -14,6 +11,7 @@ import io.groupmembership.operator.pod.ContainerInfo;
 import io.groupmembership.operator.pod.ContainerInfo.ContainerState;
 import io.groupmembership.operator.pod.JoinMethod;
 import io.groupmembership.operator.pod.PodInfo;
+import io.groupmembership.operator.pod.PodInfoReader;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +19,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EvidenceDecisionTest {
     private static final UUID UID = UUID.fromString("c0ffee00-0000-4000-8000-000000000000");
@@ -87,7 +87,8 @@ class EvidenceDecisionTest {
                   containers: [{name: app}]
                 """.formatted(UID, commands), Pod.class);
 
-        assertThat(EvidenceDecision.endsWithContainers(PodInfoReader.read(pod, _ -> ""))).isEqualTo(ends);
+        assertThat(EvidenceDecision.endsWithContainers(PodInfoReader.read(pod, _ -> "")))
+                .isEqualTo(ends);
     }
 
     @Nested

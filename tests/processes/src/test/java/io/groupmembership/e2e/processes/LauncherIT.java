@@ -1,9 +1,5 @@
 package io.groupmembership.e2e.processes;
 
-import java.net.HttpURLConnection;
-import java.net.URLConnection;
-import java.net.URI;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,13 +11,17 @@ import io.groupmembership.testing.Needs;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,7 +88,8 @@ class LauncherIT {
         return pod(group, name, script, Map.of("GM_WHILE_LEADER", "true", "GM_STOP_TIME", "1s"));
     }
 
-    private Pod pod(Group group, String name, String script, Map<String, String> settings, String... arguments) throws IOException {
+    private Pod pod(Group group, String name, String script, Map<String, String> settings, String... arguments)
+            throws IOException {
         int port = FreePorts.next();
         Process launcher = launch(port, "sh", "-c", BEGIN + script);
         Map<String, String> environment = new HashMap<>(settings);
@@ -452,7 +453,8 @@ class LauncherIT {
 
         a.launcher.destroyForcibly();
 
-        await().during(Duration.ofSeconds(3)).untilAsserted(() -> assertThat(read("lines")).containsExactly("a runs"));
+        await().during(Duration.ofSeconds(3))
+                .untilAsserted(() -> assertThat(read("lines")).containsExactly("a runs"));
         useStopCommand("a", stop);
         Process next = launch(a.port, "sh", "-c", BEGIN + script);
         awaitLines("a runs", "a of killed is demoted", "b runs");
@@ -485,7 +487,8 @@ class LauncherIT {
 
     /** Sends the readiness probe that the webhook gives a pod with a standby check. */
     private static boolean isReady(Pod pod) throws IOException {
-        URLConnection probe = URI.create("http://127.0.0.1:" + pod.port + "/healthz").toURL().openConnection();
+        URLConnection probe =
+                URI.create("http://127.0.0.1:" + pod.port + "/healthz").toURL().openConnection();
         probe.setRequestProperty("GM-Standby", "fit");
         return ((HttpURLConnection) probe).getResponseCode() == 200;
     }
@@ -528,7 +531,8 @@ class LauncherIT {
         Files.createFile(directory.resolve("synced"));
 
         awaitLines("a runs");
-        assertThat(Tool.status("flock", "-n", directory.resolve("check.lock").toString(), "true")).isZero();
+        assertThat(Tool.status("flock", "-n", directory.resolve("check.lock").toString(), "true"))
+                .isZero();
     }
 
     @Test
