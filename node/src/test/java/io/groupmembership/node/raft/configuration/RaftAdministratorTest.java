@@ -48,7 +48,11 @@ class RaftAdministratorTest {
             String target = cluster.follower();
             await().until(() -> cluster.node(target).status().ready());
 
-            get(administrator(cluster.node(cluster.leader())).transferLeadership(target));
+            // on a busy machine, the target can lose its election, and the transfer is then refused
+            await().atMost(TestCluster.TIMEOUT)
+                    .ignoreExceptionsMatching(failure -> failure.getCause() instanceof RefusedException)
+                    .untilAsserted(() ->
+                            get(administrator(cluster.node(cluster.leader())).transferLeadership(target)));
 
             await().atMost(TestCluster.TIMEOUT).until(() -> cluster.leader().equals(target));
         }
