@@ -18,6 +18,7 @@ import io.groupmembership.node.raft.ratis.InboundReachability;
 import io.groupmembership.node.raft.ratis.LargeEntryQueue;
 import io.groupmembership.node.raft.ratis.LogPurge;
 import io.groupmembership.node.raft.ratis.TransportHooks;
+import io.groupmembership.node.raft.ratis.VoteWritePatch;
 import io.groupmembership.node.raft.replica.StateHolder;
 import io.groupmembership.node.raft.storage.DamagedDataException;
 import io.groupmembership.node.raft.storage.RaftVolume;
@@ -214,7 +215,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 .startAndTransition(
                         () -> {
                             super.initialize(server, groupId, newRaftStorage);
-                            flusher = new StorageFlusher(newRaftStorage);
+                            flusher = new StorageFlusher(VoteWritePatch.wrap(newRaftStorage));
                             storage.init(newRaftStorage);
                             load(storage.getLatestSnapshot());
                         },

@@ -164,6 +164,9 @@ public final class PatchedServerRpc implements GrpcServices {
 
     @Override
     public void start() throws IOException {
+        for (RaftGroupId group : replies.server().getGroupIds()) {
+            VoteWritePatch.install(replies.server().getDivision(group));
+        }
         grpc.start();
     }
 

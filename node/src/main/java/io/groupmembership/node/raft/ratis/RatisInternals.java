@@ -29,6 +29,9 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.TimeDuration;
@@ -86,6 +89,8 @@ final class RatisInternals {
     private static final Field PENDING_TRANSFER = field(TRANSFERS.getType(), "pending");
     private static final Method TRANSFER_REPLY = method("TransferLeadership$PendingRequest", "getReplyFuture");
     private static final Method PURGE = method(SegmentedRaftLog.class, "purgeImpl", long.class);
+    private static final Field STORAGE = field(SegmentedRaftLog.class, "storage");
+    private static final Field WRITTEN_VOTE = field(type("storage.RaftStorageMetadataFileImpl"), "metadata");
     private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
     private static final Method CLIENT = method(GrpcLogAppender.class, "getClient");
     private static final Field STUB = field(CLIENT.getReturnType(), "asyncStub");
@@ -258,6 +263,16 @@ final class RatisInternals {
 
     static AwaitToRun cacheEviction(RaftLog log) {
         return (AwaitToRun) read(EVICTION, log);
+    }
+
+    static void setStorage(SegmentedRaftLog log, RaftStorage storage) {
+        write(STORAGE, log, storage);
+    }
+
+    /** Returns Ratis's copy of what the file has. */
+    @SuppressWarnings("unchecked")
+    static AtomicReference<RaftStorageMetadata> writtenVote(RaftStorageMetadataFile file) {
+        return (AtomicReference<RaftStorageMetadata>) read(WRITTEN_VOTE, file);
     }
 
     /** Returns the connection over which the appender sends entries. */
