@@ -23,7 +23,7 @@ class OverloadIT {
     @Test
     void leadersWorkAndHandOverWhileMoreAgentsArriveThanTheNodesCanTake(@TempDir Path directory) throws Exception {
         // the second compiler would use up most of the quota
-        NodeLaunch launch = DefaultPod.launch().with("-XX:TieredStopAtLevel=1");
+        NodeLaunch launch = DefaultPod.launch().with("-XX:TieredStopAtLevel=1", "-Dgm.access=open");
         try (OverloadRig rig = new OverloadRig(directory, launch, BuildHome.PATH, 1_000)) {
             rig.crowd.join(10);
             await().atMost(OverloadRig.TIMEOUT).until(() -> !rig.handshakesWait());
