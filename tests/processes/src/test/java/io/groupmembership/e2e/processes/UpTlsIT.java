@@ -122,7 +122,7 @@ class UpTlsIT {
         GmRun put = GmRun.of(directory, Map.of("GM_SERVER", servers, "GM_CA", ca()), "kv", "put", "stranger", "1");
 
         assertThat(put.status()).as("%s", put).isNotZero();
-        assertThat(put.err()).contains("needs a client certificate");
+        assertThat(put.err()).contains("use --certificate and --key");
     }
 
     @Test
