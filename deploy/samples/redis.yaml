@@ -7,26 +7,50 @@ data:
   pair.sh: |
     set -e
     redis() { redis-cli -e -p "$REDIS_PORT" "$@"; }
+    remote() { address=$1; shift; timeout 1 redis-cli -e -h "${address%:*}" -p "${address##*:}" "$@"; }
     replication() { redis info replication | grep -E "$@"; }
     agent() { path=$1; shift; curl -fsS -m 2 "$GM_AGENT/v1/$path" "$@"; }
     publish() { agent "groups/$GM_GROUP/if-leader/$GM_FENCING_TOKEN/kv/redis-term" -X PUT --data-binary "$1"; }
+    member() { printf %s "$view" | jq -r --arg id "$1" ".members[] | select(.memberId == \$id) | $2"; }
+    has_all_writes() { [ $((term % 2)) = 1 ] || [ "$(redis get primary)" = "$GM_MEMBER_ID" ]; }
 
     case $1 in
       standby)
-        primary=$(agent view | jq -r '.leader as $id | .members[] | select(.memberId == $id and .ready) | .address')
+        view=$(agent view)
+        leader=$(printf %s "$view" | jq -r '.leader // empty | select(. != env.GM_MEMBER_ID)')
+        primary=$(member "$leader" 'select(.ready) | .address')
         if [ -n "$primary" ]; then redis replicaof "${primary%:*}" "${primary##*:}"; fi
-        latest=$(agent kv/redis-term)
         term=$(redis get term)
-        [ "${term:=1}" -ge "$latest" ]
-        # The data of an open term may be old, unless this server has written it, or has synced since its start.
-        [ "$term" -gt "$latest" ] || [ $((term % 2)) = 1 ] || [ "$(redis get primary)" = "$GM_MEMBER_ID" ] ||
-          replication -q 'master_link_status:up|master_link_down_since_seconds:[0-9]' ;;
+        term=${term:-1}
+        keyless=$(redis get keyless)
+        if latest=$(agent kv/redis-term); then
+          if [ "$latest" = "promote:$GM_MEMBER_ID" ]; then exit; fi
+          [ "$term" -ge "$latest" ]
+          has_all_writes || replication -q 'master_link_status:up|master_link_down_since_seconds:[0-9]'
+        elif [ -z "$keyless" ]; then
+          remote "$primary" set keyless yes
+          exit 1
+        else
+          has_all_writes || { [ -n "$leader" ] && replication -q master_link_status:up; }
+        fi
+        if [ -n "$keyless" ]; then
+          # The key may be behind, so no server that has got the lead since this term may have a later one.
+          history=$(agent "groups/$GM_GROUP/leaders?brief=true")
+          later=$(printf %s "$history" | jq -er --argjson token $((term / 2)) \
+            '.terms | select(any(.token == $token)) | map(select(.token > $token).memberId) | unique | join(" ")')
+          for id in $later; do
+            theirs=$(remote "$(member "$id" .address)" get term)
+            [ "${theirs:-1}" -le "$term" ]
+          done
+        fi ;;
       promote)
         term=$((GM_FENCING_TOKEN * 2))
+        keyless=$(redis get keyless)
         redis config set min-replicas-to-write 0
         redis replicaof no one
         redis mset term "$term" primary "$GM_MEMBER_ID"
-        publish "$term"
+        redis del keyless
+        publish "$term" || [ -n "$keyless" ]
         exec sleep infinity ;;
       check)
         replication -q role:master ;;

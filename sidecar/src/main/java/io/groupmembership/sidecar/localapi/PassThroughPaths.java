@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PassThroughPaths {
     private static final Pattern PATH = Pattern.compile("/v1(?:/namespaces/(?<namespace>[^/]*))?(?<rest>"
-            + "/groups/(?<read>[^/]*)(?:/shards)?"
+            + "/groups/(?<read>[^/]*)(?:/shards|/leaders)?"
             + "|/kv"
             + "|(?:/groups/(?<group>[^/]*)/(?:if-leader|if-owner/(?<shard>[^/]*))/(?<token>[^/]*))?/kv/(?<key>.*))");
 

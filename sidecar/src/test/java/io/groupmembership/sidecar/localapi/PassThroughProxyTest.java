@@ -95,6 +95,7 @@ class PassThroughProxyTest {
         "GET, /v1/groups, /v1/groups",
         "GET, /v1/groups/orders?metadata=zone:a, /v1/namespaces/shop/groups/orders?metadata=zone:a",
         "GET, /v1/namespaces/other/groups/orders, /v1/namespaces/other/groups/orders",
+        "GET, /v1/groups/payments/leaders?brief=true, /v1/namespaces/shop/groups/payments/leaders?brief=true",
         "GET, /v1/kv?prefix=a/, /v1/namespaces/shop/kv?prefix=a/",
         "PUT, /v1/kv/a/b%3Ac, /v1/namespaces/shop/kv/a/b:c",
         "DELETE, /v1/groups/payments/if-leader/17/kv/a, /v1/namespaces/shop/groups/payments/if-leader/17/kv/a"
@@ -110,6 +111,7 @@ class PassThroughProxyTest {
         "DELETE, /v1/groups/payments/members/a, 403",
         "POST, /v1/namespaces/shop/groups/payments/members, 403",
         "PUT, /v1/groups/payments/policy, 403",
+        "POST, /v1/groups/payments/leaders, 403",
         "POST, /v1/kv/a, 403",
         "DELETE, /v1/kv, 403",
         "DELETE, /v1/groups/payments%2Fmembers%2Fa, 403",

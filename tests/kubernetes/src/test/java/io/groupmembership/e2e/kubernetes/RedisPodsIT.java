@@ -205,19 +205,48 @@ class RedisPodsIT {
         });
     }
 
-    /** The script's key needs a valid token, which only new pods have then. */
     @Order(9)
+    @ParameterizedTest
+    @CsvSource({"2, 0", "3, 2"})
+    void plannedMovesAfterTheAccountIsRecreated(int size, int primary) {
+        arrange(size, primary);
+        recreateAccount();
+        losesNothing("move-lead without a token", () -> changingTheLeader(() -> moveLead(size - 1 - primary)));
+        awaitKeylessReplica();
+        losesNothing("a rollout without a token", this::restart);
+    }
+
+    /** The first primary comes back with a valid token, and the key still names its term. */
+    @Order(10)
     @Test
-    void aRolloutAfterTheAccountIsRecreated() {
+    void aServerThatMissedAnUnpublishedTermIsNotPromoted() {
         arrange(2, 0);
-        losesNothing("the account is recreated, and a rollout follows", () -> {
-            namespace.kubectl("delete", "serviceaccount", "redis");
-            namespace.kubectl("create", "serviceaccount", "redis");
+        recreateAccount();
+        losesNothing("two primaries without a token are deleted in turn", () -> {
+            namespace.kubectl("delete", "pod", pod(0));
             namespace.await(
-                    "the replica is unfit",
-                    () -> namespace.endpoints("redis-replicas").isEmpty());
-            restart();
+                    "the replica leads", () -> namespace.endpoints("redis").equals(Set.of(pod(1))));
+            namespace.await("it takes a write", () -> answers("set probe 1", "OK"));
+            namespace.kubectl("delete", "pod", pod(1));
         });
+        assertThat(primary()).isEqualTo(1);
+    }
+
+    private void recreateAccount() {
+        namespace.kubectl("delete", "serviceaccount", "redis");
+        namespace.kubectl("create", "serviceaccount", "redis");
+        awaitKeylessReplica();
+    }
+
+    private void awaitKeylessReplica() {
+        namespace.await("a replica can't read the key", () -> answers("exists keyless", "1"));
+        awaitSettled();
+    }
+
+    private boolean answers(String command, String expected) {
+        try (RedisConnection redis = new RedisConnection(service, Duration.ofSeconds(5))) {
+            return redis.send(command).equals(Optional.of(List.of(expected)));
+        }
     }
 
     private static String pod(int ordinal) {
