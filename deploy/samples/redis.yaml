@@ -28,10 +28,11 @@ data:
           [ "$term" -ge "$latest" ]
           has_all_writes || replication -q 'master_link_status:up|master_link_down_since_seconds:[0-9]'
         elif [ -z "$keyless" ]; then
+          [ "$(agent kv/redis-term -w '%{http_code}')" = 401 ]
           remote "$primary" set keyless yes
           exit 1
         else
-          has_all_writes || { [ -n "$leader" ] && replication -q master_link_status:up; }
+          has_all_writes || { [ -n "$leader" ] && replication -q master_link_status:up; } || exit 1
         fi
         if [ -n "$keyless" ]; then
           # The key may be behind, so no server that has got the lead since this term may have a later one.
@@ -40,7 +41,7 @@ data:
             '.terms | select(any(.token == $token)) | map(select(.token > $token).memberId) | unique | join(" ")')
           for id in $later; do
             theirs=$(remote "$(member "$id" .address)" get term)
-            [ "${theirs:-1}" -le "$term" ]
+            [ "$theirs" -le "$term" ]
           done
         fi ;;
       promote)

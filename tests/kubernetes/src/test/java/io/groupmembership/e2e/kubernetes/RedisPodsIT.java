@@ -232,6 +232,20 @@ class RedisPodsIT {
         assertThat(primary()).isEqualTo(1);
     }
 
+    @Order(11)
+    @Test
+    void aRestartedReplicaWithoutATokenIsNotPromoted() {
+        arrange(2, 0);
+        recreateAccount();
+        losesNothing("without a token, the replica restarts and the primary's Redis is killed", () -> {
+            namespace.await("the primary refuses syncs", () -> answers("acl setuser default -psync -sync", "OK"));
+            namespace.kill(pod(1), "redis");
+            namespace.await("the replica is unfit", () -> namespace.endpoints("redis-replicas").isEmpty());
+            changingTheLeader(() -> namespace.kill(pod(0), "redis"));
+        });
+        assertThat(primary()).isZero();
+    }
+
     private void recreateAccount() {
         namespace.kubectl("delete", "serviceaccount", "redis");
         namespace.kubectl("create", "serviceaccount", "redis");
