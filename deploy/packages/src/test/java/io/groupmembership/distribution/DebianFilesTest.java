@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -58,6 +60,15 @@ class DebianFilesTest {
         Files.delete(installed);
 
         assertThat(run("bash", "-c", script).output()).isEmpty();
+    }
+
+    @Test
+    void nodeSettingsAreAsReleasedSoThatAnUpgradeAsksNothing() throws Exception {
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(DEBIAN.resolve("node.env")));
+
+        assertThat(HexFormat.of().formatHex(digest))
+                .as("users edit node.env, so any change to ours, even in a comment, stops their upgrade at a question")
+                .isEqualTo("3aa8a65ab6a1fde182450a4b470ba632a5b2cd977dc5b34c900fba163bd82a03");
     }
 
     @Test
