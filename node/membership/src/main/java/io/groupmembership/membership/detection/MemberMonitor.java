@@ -50,6 +50,11 @@ public class MemberMonitor {
     private final long begunNanos;
     private final PeerProbeResults peerResults = new PeerProbeResults();
     private final PingRounds rounds;
+    // only GroupIndex uses these two
+    @Nullable MemberMonitor olderInGroup;
+
+    @Nullable MemberMonitor newerInGroup;
+
     private GroupPolicy policy;
     private List<Member.Seat> seats;
     private long fingerprint;

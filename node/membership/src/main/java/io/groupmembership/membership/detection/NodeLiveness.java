@@ -108,8 +108,10 @@ public class NodeLiveness {
             proposals.add(new Command.Tick(List.copyOf(validBeats.values())));
             validBeats.clear();
         }
+        // the last live node can't be declared down
+        boolean hasSuccessor = nodes.stream().filter(NodeRecord::live).count() > 1;
         for (NodeRecord node : nodes) {
-            if (node.live() && nowNanos - lastHeard(node.nodeId()) > timing.nodeTimeoutNanos()) {
+            if (hasSuccessor && node.live() && nowNanos - lastHeard(node.nodeId()) > timing.nodeTimeoutNanos()) {
                 proposals.add(new Command.NodeDown(node.nodeId(), node.liveness()));
             }
         }

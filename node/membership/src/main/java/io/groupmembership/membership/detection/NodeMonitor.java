@@ -14,12 +14,16 @@ import io.groupmembership.protocol.lease.GrantedLease;
 import io.groupmembership.protocol.lease.NodeLease;
 import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.protocol.lease.SeatHeartbeats;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +92,8 @@ public class NodeMonitor {
     private final ToLongFunction<MonitoredMember> phase;
     private final NodeLease nodeLease;
     private final Map<Long, MemberMonitor> monitors = new HashMap<>();
+    private final GroupIndex byGroup = new GroupIndex();
+    private final Queue<Map.Entry<GroupKey, GroupPolicy>> newPolicies = new ArrayDeque<>();
     private final OldPolicyLeases oldLeases = new OldPolicyLeases();
     private final SilentMemberSet silent = new SilentMemberSet();
     private final LivePeers peers;
@@ -95,6 +101,11 @@ public class NodeMonitor {
     private final SeatRelocator relocator = new SeatRelocator();
     private final MonitorAntiAffinity antiAffinity;
     private int singleSeatCount;
+
+    /** The monitors of one group that have yet to get {@link #awaitedPolicy}. */
+    private Iterator<MemberMonitor> awaitingPolicy = Collections.emptyIterator();
+
+    private GroupPolicy awaitedPolicy = GroupPolicy.DEFAULT;
 
     /**
      * Creates the monitor of one node.
@@ -188,6 +199,7 @@ public class NodeMonitor {
     private MemberMonitor begin(MonitoredMember member, long nowNanos, GrantedLease lease) {
         MemberMonitor monitor = actions.createMonitor(member, lease, nowNanos, nowNanos + phase.applyAsLong(member));
         monitors.put(key(monitor.incarnation(), monitor.seat()), monitor);
+        byGroup.add(monitor);
         singleSeatCount += monitor.isOneOfThree() ? 0 : 1;
         actions.reschedule(monitor);
         return monitor;
@@ -195,7 +207,7 @@ public class NodeMonitor {
 
     private void update(MemberMonitor monitor, MonitoredMember member, long nowNanos) {
         if (!monitor.policy().equals(member.policy())) {
-            onPolicyChanged(monitor, member.policy());
+            setPolicy(monitor, member.policy());
         }
         monitor.setSeats(member.member().seats());
         updateFingerprint(monitor, member.fingerprint(), nowNanos);
@@ -246,22 +258,41 @@ public class NodeMonitor {
 
     private void end(MemberMonitor monitor) {
         monitors.remove(key(monitor.incarnation(), monitor.seat()));
+        byGroup.remove(monitor);
         singleSeatCount -= monitor.isOneOfThree() ? 0 : 1;
         seats.forget(monitor);
         silent.remove(monitor);
         actions.onEnded(monitor);
     }
 
+    /** Records a group's new policy. Its members get it from {@link #applyPolicies}. */
     public void onPolicyChanged(GroupKey group, GroupPolicy policy, long nowNanos) {
         oldLeases.onPolicyChanged(group, nowNanos);
-        for (MemberMonitor monitor : monitors.values()) {
-            if (monitor.member().group().equals(group)) {
-                onPolicyChanged(monitor, policy);
-            }
-        }
+        newPolicies.add(Map.entry(group, policy));
     }
 
-    private void onPolicyChanged(MemberMonitor monitor, GroupPolicy policy) {
+    /**
+     * Gives the new policies to the members. Don't start or stop monitors between the calls.
+     *
+     * @param maxSteps the limit on groups and members to handle now
+     * @return whether some are left for the next call
+     */
+    public boolean applyPolicies(int maxSteps) {
+        for (int done = 0; done < maxSteps; done++) {
+            if (awaitingPolicy.hasNext()) {
+                setPolicy(awaitingPolicy.next(), awaitedPolicy);
+            } else if (newPolicies.isEmpty()) {
+                return false;
+            } else {
+                Map.Entry<GroupKey, GroupPolicy> next = newPolicies.remove();
+                awaitingPolicy = byGroup.of(next.getKey());
+                awaitedPolicy = next.getValue();
+            }
+        }
+        return awaitingPolicy.hasNext() || !newPolicies.isEmpty();
+    }
+
+    private void setPolicy(MemberMonitor monitor, GroupPolicy policy) {
         monitor.setPolicy(policy);
         actions.reschedule(monitor);
     }

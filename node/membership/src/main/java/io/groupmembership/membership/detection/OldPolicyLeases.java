@@ -2,8 +2,7 @@ package io.groupmembership.membership.detection;
 
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.LinkedHashMap;
 
 /**
  * Computes how much can remain of a lease that was granted under a group's earlier policy.
@@ -16,7 +15,9 @@ import java.util.Map;
 final class OldPolicyLeases {
     private static final long MAX_LEASE_NANOS = GroupPolicy.MAX_INTERVAL_MILLIS * GroupPolicy.MAX_MISSES * 1_000_000;
 
-    private final Map<GroupKey, Long> changedNanos = new HashMap<>();
+    /** The oldest change comes first. */
+    private final LinkedHashMap<GroupKey, Long> changedNanos = new LinkedHashMap<>();
+
     private boolean follows;
     private long followsSinceNanos;
 
@@ -35,8 +36,10 @@ final class OldPolicyLeases {
 
     void onPolicyChanged(GroupKey group, long nowNanos) {
         beginOnce(nowNanos);
-        changedNanos.values().removeIf(sinceNanos -> nowNanos - sinceNanos > MAX_LEASE_NANOS);
-        changedNanos.put(group, nowNanos);
+        changedNanos.putLast(group, nowNanos);
+        while (nowNanos - changedNanos.firstEntry().getValue() > MAX_LEASE_NANOS) {
+            changedNanos.pollFirstEntry();
+        }
     }
 
     /** Returns the longest time that can remain of the lease of a member that this node takes over. */

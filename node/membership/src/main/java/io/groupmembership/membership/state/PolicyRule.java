@@ -61,9 +61,25 @@ final class PolicyRule {
         // the default does not count as the group's own policy, so that a group that was reset to it may be dropped to
         // make room for others
         group.setOwnPolicy(Optional.of(policy).filter(own -> !own.equals(GroupPolicy.DEFAULT)));
+        Member[] members = group.members().toArray();
+        if (!before.equals(policy) || !Arrays.stream(members).allMatch(member -> follows(member, policy))) {
+            apply(group, members, before, context);
+        }
+        group.updateUsage(tables.namespaces());
+    }
+
+    /** Whether the policy would change nothing about the member. It may have joined when there was no room for seats. */
+    private static boolean follows(Member member, GroupPolicy policy) {
+        return SeatAssignment.getsSeats(member, policy) == member.hasSeats()
+                && member.longestLeaseMillis()
+                        >= policy.forMember(member.spec()).leaseMillis();
+    }
+
+    private void apply(GroupState group, Member[] members, GroupPolicy before, ApplyContext context) {
+        GroupPolicy policy = group.policy();
         // this event comes before the assignments, because a new monitor times the earlier leases from it
         context.events().onPolicyChanged(group.key(), policy);
-        for (Member member : group.members().toArray()) {
+        for (Member member : members) {
             Member changed = member.withLeaseOf(policy.forMember(member.spec()).leaseMillis());
             if (SeatAssignment.getsSeats(member, policy) == member.hasSeats()) {
                 group.members().replace(changed);
@@ -78,12 +94,9 @@ final class PolicyRule {
             context.events()
                     .onOwnStateChanged(
                             group.key(),
-                            Arrays.stream(group.members().toArray())
-                                    .map(Member::incarnation)
-                                    .collect(Collectors.toSet()),
+                            Arrays.stream(members).map(Member::incarnation).collect(Collectors.toSet()),
                             tables.sequence().of(context.logIndex()));
         }
-        group.updateUsage(tables.namespaces());
     }
 
     private Member withOtherSeats(GroupKey group, Member member) {

@@ -78,4 +78,12 @@ class MonitorAssignmentsTest {
     private <T> T read(Function<MembershipState, T> reader) {
         return reader.apply(state);
     }
+
+    @Test
+    void anUnchangedPolicyDoesNotReachTheDetector() {
+        applyTogether(new Command.PutPolicy(GROUP, LONG), new Command.PutPolicy(GROUP, LONG))
+                .replayTo(assignments);
+
+        assertThat(policies).containsExactly(LONG);
+    }
 }

@@ -343,4 +343,13 @@ class NodeLivenessTest {
         // then
         assertThat(in).isTrue();
     }
+
+    @Test
+    void theLastLiveNodeIsNotDeclaredDown() {
+        List<NodeRecord> only = cluster.state().nodes().subList(0, 1);
+
+        for (long millis = 0; millis <= 5_000; millis += 500) {
+            assertThat(down(turn(millis, only))).isEmpty();
+        }
+    }
 }

@@ -15,6 +15,7 @@ class PolicyChangeTest {
     private void changesTo(long intervalMillis, int misses) {
         GroupPolicy policy = new GroupPolicy(intervalMillis, misses, 1_000);
         node.monitor.onPolicyChanged(TestCluster.PAYMENTS, policy, node.nowNanos());
+        node.monitor.applyPolicies(Integer.MAX_VALUE);
     }
 
     /** Of what was granted and what the new policy asks for, the later. */
@@ -85,6 +86,7 @@ class PolicyChangeTest {
 
         // when
         node.monitor.onPolicyChanged(TestCluster.ORDERS, new GroupPolicy(1_000, 3, 1_000), node.nowNanos());
+        node.monitor.applyPolicies(Integer.MAX_VALUE);
 
         // then
         assertThat(node.monitorOf(1).policy()).isEqualTo(MonitorTranscript.POLICY);
