@@ -15,6 +15,11 @@ public interface AccessAuthority {
 
     CompletableFuture<AccessDecision> decide(Caller caller, ResourceAttributes wanted);
 
+    /** Returns namespaces in which a caller that lacks a right for the whole cluster may have it. It asks nobody. */
+    default List<String> suggestNamespaces(Caller caller, ResourceAttributes wanted) {
+        return List.of();
+    }
+
     /** Whether pods of a namespace may join at all. */
     CompletableFuture<AccessDecision> decideOnNamespace(String namespace);
 

@@ -1,6 +1,7 @@
 package io.groupmembership.node.access;
 
 import io.groupmembership.node.access.AccessControl.AccessDecision;
+import io.groupmembership.protocol.Names;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -79,6 +80,18 @@ public final class AccessPolicy {
             }
         }
         return new AccessDecision.Deny("no rule in the policy allows it");
+    }
+
+    /** Returns the namespaces that rules name, and in which the caller has this right. */
+    List<String> namespacesWith(Caller caller, ResourceAttributes right) {
+        return rules.stream()
+                .flatMap(rule -> rule.namespaces().stream()
+                        .filter(namespace -> Names.namespaceProblem(namespace).isEmpty())
+                        .filter(namespace -> rule.allows(
+                                caller, new ResourceAttributes(right.verb(), right.resource(), namespace, ""))))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the token's SHA-256 as 64 hexadecimal digits. */

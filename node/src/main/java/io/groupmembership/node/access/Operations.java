@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
  * decoded segments; ambiguous paths have already been refused.
  */
 public final class Operations {
-    private static final String GROUP = "/v1/namespaces/{namespace}/groups/{group}";
-    private static final String KEYS = "/v1/namespaces/{namespace}/kv";
+    private static final String NAMESPACE = "/v1/namespaces/{namespace}";
+    private static final String GROUP = NAMESPACE + "/groups/{group}";
+    private static final String KEYS = NAMESPACE + "/kv";
     private static final String KEY = KEYS + "/{key*}";
     private static final String KEY_IF_LEADER = GROUP + "/if-leader/{token}/kv/{key*}";
 
@@ -43,8 +44,14 @@ public final class Operations {
             Operation.of("POST", "/v1/limits", "update", "limits"),
             Operation.of("PUT", "/v1/limits", "update", "limits"),
             Operation.of("GET", "/v1/namespaces", "list", "namespaces"),
-            Operation.of("DELETE", "/v1/namespaces/{namespace}", "delete", "namespaces", "namespace")
+            Operation.of("GET", "/v1/streams", "list", "namespaces"),
+            Operation.of("DELETE", NAMESPACE, "delete", "namespaces", "namespace")
                     .accepting("evict"),
+            Operation.of("GET", NAMESPACE + "/groups", "list", "groups"),
+            Operation.of("GET", NAMESPACE + "/problems", "list", "groups"),
+            Operation.of("GET", NAMESPACE + "/silent", "list", "groups"),
+            Operation.of("GET", NAMESPACE + "/watch", "watch", "groups"),
+            Operation.of("GET", NAMESPACE + "/changes", "watch", "groups"),
             Operation.of("GET", GROUP, "get", "groups", "group").or("watch", "watch", "groups"),
             Operation.of("DELETE", GROUP, "delete", "groups", "group"),
             Operation.of("GET", GROUP + "/prometheus", "get", "groups", "group"),

@@ -40,7 +40,10 @@ public final class PodSelfAccess {
                         ? Optional.of(Condition.IS_NOT_ANOTHER)
                         : Optional.empty();
             case "removals" -> itself ? Optional.of(Condition.IS_NOT_ANOTHER) : Optional.empty();
-            case "groups" -> wanted.isWrite() ? Optional.empty() : Optional.of(Condition.IS_MEMBER);
+            case "groups" ->
+                wanted.isWrite() || !match.parameters().containsKey("group")
+                        ? Optional.empty()
+                        : Optional.of(Condition.IS_MEMBER);
             case "policies" -> wanted.verb().equals("get") ? Optional.of(Condition.IS_MEMBER) : Optional.empty();
             default -> Optional.empty();
         };

@@ -246,6 +246,11 @@ public final class PolicyFileAuthority implements AccessAuthority {
         return CompletableFuture.completedFuture(policy.decide(caller, wanted));
     }
 
+    @Override
+    public List<String> suggestNamespaces(Caller caller, ResourceAttributes wanted) {
+        return policy.namespacesWith(caller, wanted);
+    }
+
     /** A policy file says nothing about pods. */
     @Override
     public CompletableFuture<AccessDecision> decideOnNamespace(String namespace) {

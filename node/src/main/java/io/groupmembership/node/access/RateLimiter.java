@@ -1,5 +1,6 @@
 package io.groupmembership.node.access;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -37,6 +38,22 @@ public final class RateLimiter {
 
     /** Takes a token; false if the rate is exceeded. */
     public synchronized boolean tryAcquire(String key) {
+        Bucket bucket = refilled(key);
+        if (bucket.tokens < 1) {
+            return false;
+        }
+        bucket.tokens--;
+        return true;
+    }
+
+    /** Takes tokens that were already spent, and returns how long the key must wait for them. That is never more than the limit. */
+    public synchronized Duration charge(String key, long tokens, Duration maxWait) {
+        Bucket bucket = refilled(key);
+        bucket.tokens = Math.max(bucket.tokens - tokens, -perNano * maxWait.toNanos());
+        return Duration.ofNanos(Math.round(Math.max(0, -bucket.tokens) / perNano));
+    }
+
+    private Bucket refilled(String key) {
         long now = clock.getAsLong();
         Bucket bucket = buckets.get(key);
         if (bucket == null) {
@@ -47,11 +64,7 @@ public final class RateLimiter {
         }
         bucket.tokens = Math.min(burst, bucket.tokens + (now - bucket.atNanos) * perNano);
         bucket.atNanos = now;
-        if (bucket.tokens < 1) {
-            return false;
-        }
-        bucket.tokens--;
-        return true;
+        return bucket;
     }
 
     synchronized int size() {

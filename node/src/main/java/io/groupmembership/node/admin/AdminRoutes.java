@@ -12,7 +12,7 @@ import io.groupmembership.node.http.auth.AccessGuard;
 import io.groupmembership.node.http.auth.WriteParameters;
 import io.groupmembership.node.http.body.BodyCollector;
 import io.groupmembership.node.http.body.CollectedBody;
-import io.groupmembership.node.http.memory.Quota;
+import io.groupmembership.node.http.memory.FairQuota;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.RequestId;
 import io.groupmembership.node.http.request.StrictJson;
@@ -57,7 +57,7 @@ class AdminRoutes {
     static final int BODY_BYTES = 64 * 1024;
 
     /** The memory for request bodies. It is separate from the clients' quota, so they can't lock administrators out. */
-    private final Quota bodies = new Quota(16 * BODY_BYTES);
+    private final FairQuota bodies = new FairQuota(16 * BODY_BYTES);
 
     private final Replica replica;
     private final RaftAdministration administration;

@@ -306,8 +306,8 @@ public final class LeaderLoop implements AutoCloseable {
     private CompletableFuture<Result> propose(long term, Command command) {
         CompletableFuture<Result> committed = raft.submitInTerm(term, command);
         return command instanceof Command.NodeDown down
-                ? committed.whenComplete((_, failure) -> {
-                    if (failure == null) {
+                ? committed.whenComplete((result, _) -> {
+                    if (result instanceof Result.Done) {
                         LOG.info(
                                 "{} is declared down: no valid beat for {} ms",
                                 down.nodeId(),

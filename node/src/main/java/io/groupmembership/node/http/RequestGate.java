@@ -4,8 +4,9 @@ import io.groupmembership.node.access.Operations;
 import io.groupmembership.node.http.auth.AccessGuard;
 import io.groupmembership.node.http.auth.WriteParameters;
 import io.groupmembership.node.http.body.BodyCollector;
+import io.groupmembership.node.http.connection.ConnectionLimiter;
+import io.groupmembership.node.http.memory.FairQuota;
 import io.groupmembership.node.http.memory.HttpMemory;
-import io.groupmembership.node.http.memory.Quota;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.PathValidation;
@@ -71,6 +72,7 @@ public class RequestGate {
         router.route()
                 .order(FIRST + 1)
                 .handler(http -> guard.admit(http, Operations.CLIENT_PORT))
+                .handler(ConnectionLimiter::countForNamespace)
                 .handler(http -> WriteParameters.check(http, Operations.CLIENT_PORT))
                 .failureHandler(RequestGate::fail);
         Route withBodies = router.route("/v1/*").order(FIRST + 2);
@@ -108,7 +110,7 @@ public class RequestGate {
         }
     }
 
-    private Quota quotaFor(HttpServerRequest request) {
+    private FairQuota quotaFor(HttpServerRequest request) {
         return request.method().equals(HttpMethod.POST)
                         && HANDOVER.matcher(request.path()).matches()
                 ? memory.handovers()

@@ -29,7 +29,7 @@ import java.util.function.Function;
  */
 @ApplicationScoped
 public class RecentChanges implements StateListener {
-    static final int MAX_CHANGES = 4_096;
+    public static final int MAX_CHANGES = 4_096;
     private static final int MAX_NAMES = 3;
 
     /**

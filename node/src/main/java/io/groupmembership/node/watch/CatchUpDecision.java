@@ -3,6 +3,7 @@ package io.groupmembership.node.watch;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.api.groups.GroupScope;
 import io.groupmembership.node.api.groups.MonitorNames;
 import io.groupmembership.node.api.groups.ViewSnapshot;
 import java.util.List;
@@ -33,7 +34,7 @@ sealed interface CatchUpDecision {
             case WatchTarget.Group(GroupKey key) -> ofGroup(state, key, position);
             // only captures the state; the selection is applied during encoding
             case WatchTarget.Selection selection -> ofGroup(state, selection.key(), position);
-            case WatchTarget.Everything() -> ofEverything(state, position);
+            case WatchTarget.Everything(GroupScope scope) -> ofEverything(state, scope, position);
         };
     }
 
@@ -53,13 +54,18 @@ sealed interface CatchUpDecision {
                 snapshot.view().view());
     }
 
-    private static CatchUpDecision ofEverything(MembershipState state, long position) {
+    private static CatchUpDecision ofEverything(MembershipState state, GroupScope scope, long position) {
         if (position != ResumePositions.NONE) {
             Optional<List<ViewChange>> changes = state.changesSincePosition(position);
             if (changes.isPresent()) {
-                return new Changes(changes.get(), MonitorNames.of(state), state.position());
+                return new Changes(
+                        changes.get().stream()
+                                .filter(change -> scope.includes(change.group()))
+                                .toList(),
+                        MonitorNames.of(state),
+                        state.position());
             }
         }
-        return new FullViews(position != ResumePositions.NONE, ViewSnapshot.ofAll(state), state.position());
+        return new FullViews(position != ResumePositions.NONE, ViewSnapshot.ofAll(state, scope), state.position());
     }
 }

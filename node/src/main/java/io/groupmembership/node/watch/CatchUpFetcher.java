@@ -2,8 +2,10 @@ package io.groupmembership.node.watch;
 
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.node.api.groups.JsonBodyEncoder;
+import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.groups.ViewSnapshot;
 import io.groupmembership.node.http.memory.EncodedBody;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.raft.replica.Replica;
 import io.vertx.core.Context;
 import jakarta.annotation.PreDestroy;
@@ -78,7 +80,11 @@ class CatchUpFetcher {
                     .computeIfAbsent(next.cursor(), cursor -> new ArrayList<>())
                     .add(next.receiver());
         }
-        receivers.forEach(this::serve);
+        receivers.forEach((cursor, all) -> {
+            if (all.stream().anyMatch(receiver -> receiver.watcher().isOpen())) {
+                serve(cursor, all);
+            }
+        });
     }
 
     private void serve(Cursor cursor, List<Receiver> receivers) {
@@ -144,12 +150,13 @@ class CatchUpFetcher {
     }
 
     private void send(WatchTarget target, CatchUpDecision.FullViews fullViews, Receiver receiver) {
+        Requester requester = new Requester(target.namespace(), receiver.watcher()::isOpen);
         boolean whole = target instanceof WatchTarget.Everything;
         CompletableFuture<EncodedBody> encoding = switch (target) {
-            case WatchTarget.Group _ -> bodies.view(fullViews.views().getFirst());
+            case WatchTarget.Group _ -> bodies.view(requester, fullViews.views().getFirst(), MetadataFilter.EVERYONE);
             case WatchTarget.Selection selection ->
-                bodies.view(fullViews.views().getFirst(), selection.filter());
-            case WatchTarget.Everything _ -> all(fullViews);
+                bodies.view(requester, fullViews.views().getFirst(), selection.filter());
+            case WatchTarget.Everything _ -> all(requester, fullViews);
         };
         encoding.<CatchUpResult>handle((body, failure) -> body == null
                         ? new CatchUpResult.Failed(failure)
@@ -166,15 +173,16 @@ class CatchUpFetcher {
                 });
     }
 
-    private CompletableFuture<EncodedBody> all(CatchUpDecision.FullViews fullViews) {
-        record Key(String event, long position, long assignmentGeneration) {}
+    private CompletableFuture<EncodedBody> all(Requester requester, CatchUpDecision.FullViews fullViews) {
+        record Key(String namespace, String event, long position, long assignmentGeneration) {}
         List<ViewSnapshot> views = fullViews.views();
         long generation = views.isEmpty() ? 0 : views.getFirst().assignmentGeneration();
         int items = views.stream()
                 .mapToInt(view -> 1 + view.view().members().size())
                 .sum();
         return bodies.encode(
-                new Key(fullViews.event(), fullViews.head(), generation),
+                requester,
+                new Key(requester.namespace(), fullViews.event(), fullViews.head(), generation),
                 items,
                 json -> EventEncoder.writeAll(json, fullViews.event(), views, fullViews.head()));
     }

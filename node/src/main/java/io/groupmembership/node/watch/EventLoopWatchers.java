@@ -136,8 +136,8 @@ final class EventLoopWatchers {
     Optional<EncodedBody> share(WatchTarget target, EventFrame frame) {
         record Key(WatchTarget target, long first, long number, int events) {}
         try {
-            EncodedBody body =
-                    buffers.share(new Key(target, frame.first(), frame.number(), frame.events()), frame.bytes());
+            EncodedBody body = buffers.share(
+                    target.namespace(), new Key(target, frame.first(), frame.number(), frame.events()), frame.bytes());
             if (isDelivering) {
                 held.add(body.retainedDuplicate());
             }

@@ -201,11 +201,15 @@ class KeyWatchers implements StateListener {
     private EncodedStep encode(KeyWatchCursor cursor) {
         KeyWatchCursor.Step step = replica.read(state -> cursor.step(state, STEP_BYTES));
         Object key = KeyEventEncoder.identity(step.events());
+        String selected = cursor.selection().key();
+        String namespace = selected.substring(0, selected.indexOf('/'));
         try {
             return new EncodedStep(
                     cursor,
                     step,
-                    buffers.find(key).or(() -> Optional.of(buffers.share(key, KeyEventEncoder.encode(step.events())))));
+                    buffers.find(key)
+                            .or(() ->
+                                    Optional.of(buffers.share(namespace, key, KeyEventEncoder.encode(step.events())))));
         } catch (OverloadedException e) {
             return new EncodedStep(cursor, step, Optional.empty());
         }

@@ -4,6 +4,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.api.groups.GroupScope;
 import io.groupmembership.node.api.groups.MonitorNames;
 import io.groupmembership.node.http.ShutdownSignal;
 import io.groupmembership.node.http.memory.SharedBuffers;
@@ -187,10 +188,16 @@ class ViewFanOut implements StateListener {
                                 own.stream().map(selection.filter()::select).toList(), monitors));
             }
         });
-        WatchTarget everything = new WatchTarget.Everything();
-        if (subscriptions.has(everything)) {
-            wanted.put(everything, () -> EventEncoder.ofEntry(changes, monitors));
-        }
+        Map<GroupScope, List<ViewChange>> byScope = new HashMap<>(Map.of(GroupScope.CLUSTER, changes));
+        byScope.putAll(changes.stream()
+                .collect(Collectors.groupingBy(
+                        change -> new GroupScope(change.group().namespace()))));
+        byScope.forEach((scope, own) -> {
+            WatchTarget everything = new WatchTarget.Everything(scope);
+            if (subscriptions.has(everything)) {
+                wanted.put(everything, () -> EventEncoder.ofEntry(own, monitors));
+            }
+        });
         return wanted;
     }
 

@@ -49,7 +49,7 @@ final class ViewWatcher {
     private final boolean stale;
     private final EventLoopWatchers loop;
 
-    private State state = State.BEHIND;
+    private volatile State state = State.BEHIND;
     private long position;
     private long newest = ResumePositions.NONE;
     private boolean needsResync;
@@ -66,6 +66,11 @@ final class ViewWatcher {
         this.stale = stale;
         this.loop = loop;
         this.position = position;
+    }
+
+    /** Any thread may ask this. */
+    boolean isOpen() {
+        return state != State.CLOSED;
     }
 
     WatchTarget watched() {

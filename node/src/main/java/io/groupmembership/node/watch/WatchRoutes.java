@@ -3,19 +3,18 @@ package io.groupmembership.node.watch;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.kv.KeyPosition;
 import io.groupmembership.membership.state.KeyWatchCursor;
-import io.groupmembership.node.NodeSettings;
-import io.groupmembership.node.OpenFileLimit;
+import io.groupmembership.node.api.groups.GroupScope;
 import io.groupmembership.node.api.groups.MetadataFilter;
 import io.groupmembership.node.api.keys.KeyParameters;
 import io.groupmembership.node.api.state.StateReader;
 import io.groupmembership.node.http.connection.ConnectionLimiter;
-import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.IncarnationParameters;
 import io.groupmembership.node.http.request.InstanceIds;
 import io.groupmembership.node.http.request.QueryParameters;
 import io.groupmembership.node.http.request.RequestHeaders;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.http.response.ResponseCleanup;
@@ -23,6 +22,7 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.replica.Replica;
 import io.groupmembership.node.watch.CatchUpFetcher.CatchUpResult;
 import io.groupmembership.protocol.ClusterHeader;
+import io.groupmembership.protocol.api.Streams;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -32,6 +32,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -63,9 +64,8 @@ public class WatchRoutes {
             MajorityCheck majority,
             WatchStats stats,
             StreamReauthorizer reauthorizer,
-            NodeSettings settings,
-            NodeIdentity identity,
-            HttpMemory memory) {
+            StreamLimiter limiter,
+            NodeIdentity identity) {
         this.clusterId = identity.cluster().clusterId();
         this.reauthorizer = reauthorizer;
         this.replica = replica;
@@ -74,13 +74,15 @@ public class WatchRoutes {
         this.memberWatchers = memberWatchers;
         this.majority = majority;
         this.stats = stats;
-        this.limiter = new StreamLimiter(
-                Math.min(settings.maxWatchers(), OpenFileLimit.ofThisProcess().maxStreams()), memory.streams(), stats);
+        this.limiter = limiter;
     }
 
     void install(@Observes Router router) {
         serve(router.get("/v1/namespaces/:namespace/groups/:group"), ifWatch(this::watchGroup));
-        serve(router.get("/v1/watch"), this::watchEverything);
+        serve(router.get("/v1/watch"), http -> watchEverything(http, GroupScope.CLUSTER));
+        serve(
+                router.get("/v1/namespaces/:namespace/watch"),
+                http -> watchEverything(http, GroupScope.of(http.pathParam("namespace"))));
         serve(router.get("/v1/namespaces/:namespace/groups/:group/members/:memberId/shards"), this::watchShards);
         serve(router.get("/v1/namespaces/:namespace/kv"), ifWatch(this::watchPrefix));
         serve(router.getWithRegex("/v1/namespaces/(?<namespace>[^/]+)/kv/(?<key>.+)"), ifWatch(this::watchKey));
@@ -119,11 +121,11 @@ public class WatchRoutes {
         }
     }
 
-    private void watchEverything(RoutingContext http) {
+    private void watchEverything(RoutingContext http, GroupScope scope) {
         if (!MetadataFilter.of(http).selectsEveryone()) {
             throw Problems.invalidParameter(MetadataFilter.PARAMETER, "needs a single group: watch that group");
         }
-        watch(http, new WatchTarget.Everything());
+        watch(http, new WatchTarget.Everything(scope));
     }
 
     private void watch(RoutingContext http, WatchTarget target) {
@@ -210,7 +212,7 @@ public class WatchRoutes {
                 IncarnationParameters.required(http),
                 instance);
         boolean stale = StateReader.isStale(http);
-        StreamLimiter.Permit permit = newPermit(http, stale);
+        StreamLimiter.Permit permit = newPermit(http, stale, true);
         stats.onStreamOpened();
         Runnable end = () -> memberWatchers.end(watcher, Problems.unavailable("the stream has ended"));
         ResponseCleanup.onEnd(http, end);
@@ -220,15 +222,15 @@ public class WatchRoutes {
             reauthorizer.scheduleForWatcher(http, end);
         }
         (stale ? Future.succeededFuture() : Future.fromCompletionStage(replica.barrier(), context))
-                .onSuccess(_ -> memberWatchers.begin(watcher, () -> limiter.acquire(permit, true)))
+                .onSuccess(_ -> memberWatchers.begin(watcher, () -> limiter.acquire(permit)))
                 .onFailure(failure -> memberWatchers.end(watcher, failure));
     }
 
     /** Throws a problem if this node can't serve another stream now. */
     private void acquirePermit(RoutingContext http, boolean stale) {
-        StreamLimiter.Permit permit = newPermit(http, stale);
+        StreamLimiter.Permit permit = newPermit(http, stale, false);
         try {
-            limiter.acquire(permit, false);
+            limiter.acquire(permit);
         } catch (ProblemException full) {
             ViewWatcher.closeConnectionAfterResponse(http);
             throw full;
@@ -239,15 +241,26 @@ public class WatchRoutes {
     /**
      * Creates a permit without acquiring it. Throws a problem if the stream needs a majority that this node has lost.
      */
-    private StreamLimiter.Permit newPermit(RoutingContext http, boolean stale) {
+    private StreamLimiter.Permit newPermit(RoutingContext http, boolean stale, boolean isAgent) {
         if (!stale && majority.isCutOff()) {
             // the barrier would fail too, but only after the request timeout
             ViewWatcher.closeConnectionAfterResponse(http);
             throw MajorityCheck.refusal();
         }
         StreamLimiter.Permit permit = new StreamLimiter.Permit(
-                ConnectionLimiter.bytesOf(http.request()), () -> EventStreamResponse.disconnect(http));
+                new StreamLimiter.Holder(namespaceOf(http), isAgent),
+                ConnectionLimiter.bytesOf(http.request()),
+                () -> EventStreamResponse.disconnect(http));
         ResponseCleanup.onEnd(http, () -> limiter.release(permit));
         return permit;
+    }
+
+    /** Only a caller that may watch all namespaces can pass for the operator. */
+    private static String namespaceOf(RoutingContext http) {
+        String namespace = Requester.namespaceOf(http.request());
+        String agent = Objects.requireNonNullElse(http.request().getHeader("User-Agent"), "");
+        return namespace.equals(Requester.CLUSTER) && agent.startsWith(Streams.OPERATOR_AGENT)
+                ? StreamLimiter.OPERATOR
+                : namespace;
     }
 }

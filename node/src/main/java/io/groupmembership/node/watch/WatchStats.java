@@ -17,7 +17,7 @@ public class WatchStats {
         return watchers.get();
     }
 
-    /** Counts the streams that were refused, or ended in favour of an agent, because the node was at its limit. */
+    /** Counts the streams that were refused, or ended in favour of another, because the node was at its limit. */
     public long refused() {
         return refused.sum();
     }

@@ -192,7 +192,7 @@ class RightsApiTest {
                 || switch (who) {
                     case ANONYMOUS, STRANGER, USER_OF_ANOTHER_NAMESPACE, POD_OF_ANOTHER_NAMESPACE -> false;
                     case WATCHER ->
-                        path.matches("/v1/(watch|changes)")
+                        path.matches("/v1(/namespaces/shop)?/(watch|changes)")
                                 || (path.equals(GROUP)
                                         && call.method.equals("GET")
                                         && call.query.contains("watch=true"));

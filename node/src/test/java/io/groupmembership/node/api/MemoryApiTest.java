@@ -60,7 +60,7 @@ class MemoryApiTest {
                         .forEach((use, quota) -> assertThat(quota.used())
                                 .as(use)
                                 // the idle connections of other tests
-                                .isBetween(0L, use.equals("connections") ? quota.limit() / 8 : 0)));
+                                .isBetween(0L, use.matches("connections|sockets") ? quota.limit() / 8 : 0)));
     }
 
     @Test

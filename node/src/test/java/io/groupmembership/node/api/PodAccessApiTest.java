@@ -8,6 +8,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.Response;
 import io.restassured.specification.RequestSpecification;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,10 @@ class PodAccessApiTest {
                 .getLong("incarnation");
         with("x.pod1.x").get(SHOP + "itself").then().statusCode(200);
         with("x.pod1.x").delete(SHOP + "itself").then().statusCode(403);
+        for (String overview : List.of("groups", "watch", "changes", "silent", "problems")) {
+            with("x.pod1.x").get("/v1/namespaces/shop/" + overview).then().statusCode(403);
+        }
+        with("x.pod1.x").get("/v1/watch").then().statusCode(403).header("Gm-Namespaces", "shop");
         with("x.pod2.x").get(SHOP + "itself").then().statusCode(403);
         with("x.foreign.x").get(SHOP + "itself").then().statusCode(403);
 

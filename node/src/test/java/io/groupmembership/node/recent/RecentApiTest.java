@@ -4,7 +4,10 @@ import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.contains;
+import static org.hamcrest.Matchers.empty;
 import static org.hamcrest.Matchers.equalTo;
+import static org.hamcrest.Matchers.hasItem;
+import static org.hamcrest.Matchers.notNullValue;
 import static org.hamcrest.Matchers.nullValue;
 
 import io.groupmembership.membership.Command;
@@ -69,6 +72,19 @@ class RecentApiTest {
     }
 
     @Test
+    void theOverviewsOfANamespaceLeaveOutAllOthers() {
+        replica.submitTogether(List.of(join("a")));
+
+        given().get("/v1/namespaces/default/changes").then().body("changes[0].group", equalTo(group.name()));
+        given().get("/v1/namespaces/default/groups").then().body("groups.group", hasItem(group.name()));
+        Map.of("changes", "changes", "groups", "groups", "problems", "problems", "silent", "members")
+                .forEach((path, list) -> given().get("/v1/namespaces/unused/" + path)
+                        .then()
+                        .statusCode(200)
+                        .body(list, empty()));
+    }
+
+    @Test
     void aMinorityStillTellsWhatItRemembers() {
         replica.submitTogether(List.of(join("a")));
         replica.setMood(InMemoryReplica.Mood.NO_MAJORITY);
@@ -102,6 +118,7 @@ class RecentApiTest {
                 .hasSize(RecentChanges.MAX_CHANGES)
                 .startsWith(RecentChanges.MAX_CHANGES + 1)
                 .endsWith(2);
+        given().get("/v1/namespaces/unused/changes").then().body("forgottenBefore", notNullValue());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.groupmembership.membership.LogEntry;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.ViewChange;
 import io.groupmembership.membership.state.MembershipState;
+import io.groupmembership.node.api.groups.GroupScope;
 import io.groupmembership.protocol.HeartbeatMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ class CatchUpDecisionTest {
     private static final GroupKey GROUP = new GroupKey("default", "g");
     private static final GroupKey OTHER = new GroupKey("default", "h");
     private static final WatchTarget ONE = new WatchTarget.Group(GROUP);
-    private static final WatchTarget ALL = new WatchTarget.Everything();
+    private static final WatchTarget ALL = new WatchTarget.Everything(GroupScope.CLUSTER);
 
     private final MembershipState state = new MembershipState(UUID.randomUUID());
     private long nextIndex;

@@ -3,6 +3,7 @@ package io.groupmembership.node.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.node.api.groups.GroupScope;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -34,7 +35,8 @@ class FrameBatchTest {
 
     @Test
     void positionsInTheLogMayHaveGaps() {
-        assertThat(frames(new WatchTarget.Everything(), 1, 3, 5, 9).after(4))
+        assertThat(frames(new WatchTarget.Everything(GroupScope.CLUSTER), 1, 3, 5, 9)
+                        .after(4))
                 .contains(new EventFrame(5, 9, Buffer.buffer("59"), 2));
     }
 

@@ -85,10 +85,11 @@ class ShutdownApiTest {
 
     @Test
     @Order(2)
-    void agentsTakeThePlacesOfWatchersButAMadeUpInstanceDoesNot() {
+    void agentsTakeThePlacesOfTheirNamespacesWatchersButAMadeUpInstanceDoesNot() {
         try (EventClient client = new EventClient(RestAssured.port, 8)) {
-            Stream older = client.open("/v1/watch", Optional.empty()).join();
-            Stream newer = client.open("/v1/namespaces/other/kv?watch=true", Optional.empty())
+            Stream older = client.open("/v1/namespaces/default/watch", Optional.empty())
+                    .join();
+            Stream newer = client.open("/v1/namespaces/default/kv?watch=true", Optional.empty())
                     .join();
             String ofAgent = joinAgent("a");
             long refused = stats.refused();
@@ -106,6 +107,13 @@ class ShutdownApiTest {
             client.open(joinAgent("b"), Optional.empty()).join();
             await().until(() -> older.ended);
             given().get(joinAgent("c")).then().statusCode(503);
+            assertThat(agent.ended).isFalse();
+
+            // another namespace gets an equal share, and keeps it
+            Stream foreign = client.open("/v1/namespaces/other/kv?watch=true", Optional.empty())
+                    .join();
+            given().get(joinAgent("d")).then().statusCode(503);
+            assertThat(foreign.ended).isFalse();
             assertThat(agent.ended).isFalse();
         }
         await().until(() -> stats.watchers() == 0);

@@ -177,6 +177,32 @@ class WatchApiTest {
     }
 
     @Test
+    void theStreamOfANamespaceHasOnlyItsGroupsAlsoWhenItResumes() {
+        GroupKey own = new GroupKey("n-" + UUID.randomUUID(), "web");
+        String ofNamespace = "/v1/namespaces/" + own.namespace() + "/watch";
+        join("a");
+        submit(new Command.Join(own, List.of(joiner("first", Map.of()))));
+        Stream live = client.open(ofNamespace, Optional.empty()).join();
+        await().until(() -> live.events.size() == 1);
+
+        join("b");
+        submit(new Command.Join(own, List.of(joiner("second", Map.of()))));
+        join("c");
+        Stream resumed =
+                client.open(ofNamespace, Optional.of(live.ids().getFirst())).join();
+
+        await().until(() -> live.events.size() == 2 && resumed.events.size() == 1);
+        assertThat(live.types()).containsExactly("snapshot", "view");
+        assertThat(live.events).allMatch(event -> event.data().contains(own.namespace()));
+        assertThat(resumed.events.getFirst().data())
+                .isEqualTo(live.events.getLast().data())
+                .contains("second");
+        given().get("/v1/streams")
+                .then()
+                .body("namespaces.find { it.namespace == '" + own.namespace() + "' }.streams", equalTo(2));
+    }
+
+    @Test
     void aFilteredStreamHasEveryViewWithTheMembersThatMatch() {
         submit(new Command.Join(group, List.of(joiner("a", Map.of("zone", "eu-1")), joiner("b", Map.of()))));
         Stream stream =

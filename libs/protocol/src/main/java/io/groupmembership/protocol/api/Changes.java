@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param now by the clock of the answering node (RFC 3339, UTC)
  * @param changes newest first
+ * @param forgottenBefore set once the node's memory for the changes of all namespaces is full: earlier ones are missing
  */
-public record Changes(String now, List<Change> changes) {
+public record Changes(
+        String now, List<Change> changes, @Nullable String forgottenBefore) {
     /**
      * The difference between a view and the previous one, as counts.
      *

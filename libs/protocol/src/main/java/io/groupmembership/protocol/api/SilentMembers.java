@@ -7,8 +7,12 @@ import java.util.List;
  *
  * @param total the number of silent members
  * @param members the first 1,000, those with the most missed heartbeats first
+ * @param otherIncarnations the incarnations of those beyond the first 1,000
+ * @param monitorGeneration changes whenever a member of the cluster gets another monitor, which makes no new view
+ * @param hasLeader false while the node knows no Raft leader; the list may then be incomplete
  */
-public record SilentMembers(int total, List<Silent> members) {
+public record SilentMembers(
+        int total, List<Silent> members, List<Long> otherIncarnations, long monitorGeneration, boolean hasLeader) {
     /**
      * A silent member.
      *

@@ -9,6 +9,7 @@ import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.ExpiringCache;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
+import io.groupmembership.protocol.Names;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,5 +208,15 @@ public final class KubernetesAuthority implements AccessAuthority {
                                 () -> server.get(ApiServerMessages.podPath(pod))
                                         .thenApply(answer -> ApiServerMessages.notGone(answer, pod))))
                         : CompletableFuture.completedFuture(namespace));
+    }
+
+    /** Kubernetes can't list the namespaces of a right, but a service account usually has it in its own. */
+    @Override
+    public List<String> suggestNamespaces(Caller caller, ResourceAttributes wanted) {
+        String[] parts = caller.user().split(":", -1);
+        return caller.user().startsWith("system:serviceaccount:")
+                        && Names.namespaceProblem(parts[2]).isEmpty()
+                ? List.of(parts[2])
+                : List.of();
     }
 }

@@ -5,6 +5,7 @@ import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.node.recent.RecentChanges;
 import io.groupmembership.protocol.api.Changes;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
@@ -21,8 +22,10 @@ import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the latest changes of all groups. */
+@ApplicationScoped
 @Path("/v1/changes")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
@@ -46,19 +49,39 @@ public class ChangesResource {
             description = "The changes",
             content = @Content(schema = @Schema(implementation = Changes.class)))
     public CompletionStage<Response> changes(@Context RoutingContext http) {
-        List<RecentChanges.Change> changes = recent.newestFirst();
+        return of(http, GroupScope.CLUSTER);
+    }
+
+    CompletionStage<Response> of(RoutingContext http, GroupScope scope) {
+        List<RecentChanges.Change> all = recent.newestFirst();
+        String forgottenBefore = forgottenBefore(all);
+        List<RecentChanges.Change> changes =
+                all.stream().filter(change -> scope.includes(change.group())).toList();
         return LargeResponses.of(
                 http,
                 bodies.unshared(
+                        http,
                         changes.size(),
                         JsonBodyEncoder.REFERENCE_BYTES,
-                        json -> StrictJson.mapper().writeValue(json, answer(changes))));
+                        json -> StrictJson.mapper().writeValue(json, answer(changes, forgottenBefore))));
     }
 
-    private static Changes answer(List<RecentChanges.Change> changes) {
+    private static @Nullable String forgottenBefore(List<RecentChanges.Change> newestFirst) {
+        if (newestFirst.size() < RecentChanges.MAX_CHANGES) {
+            return null;
+        }
+        return Instant.ofEpochMilli(newestFirst.reversed().stream()
+                        .flatMapToLong(change -> change.atMillis().stream())
+                        .findFirst()
+                        .orElseGet(System::currentTimeMillis))
+                .toString();
+    }
+
+    private static Changes answer(List<RecentChanges.Change> changes, @Nullable String forgottenBefore) {
         return new Changes(
                 Instant.now().toString(),
-                changes.stream().map(ChangesResource::change).toList());
+                changes.stream().map(ChangesResource::change).toList(),
+                forgottenBefore);
     }
 
     private static Changes.Change change(RecentChanges.Change change) {

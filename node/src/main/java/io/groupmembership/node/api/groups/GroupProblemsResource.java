@@ -1,17 +1,19 @@
 package io.groupmembership.node.api.groups;
 
+import io.groupmembership.node.api.state.FairScheduler;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.node.recent.GroupProblemTracker;
 import io.groupmembership.protocol.api.GroupProblems;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
@@ -20,6 +22,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 /** Lists the groups whose leader or shards are not working, with the reasons. */
+@ApplicationScoped
 @Path("/v1/problems")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
@@ -33,7 +36,10 @@ public class GroupProblemsResource {
     private final GroupProblemTracker problems;
     private final JsonBodyEncoder bodies;
 
-    GroupProblemsResource(GroupProblemTracker problems, JsonBodyEncoder bodies) {
+    private final FairScheduler scheduler;
+
+    GroupProblemsResource(GroupProblemTracker problems, JsonBodyEncoder bodies, FairScheduler scheduler) {
+        this.scheduler = scheduler;
         this.problems = problems;
         this.bodies = bodies;
     }
@@ -48,12 +54,22 @@ public class GroupProblemsResource {
             description = "The problems, the first 1,000 of them",
             content = @Content(schema = @Schema(implementation = GroupProblems.class)))
     public CompletionStage<Response> problems(@Context RoutingContext http) {
+        return of(http, GroupScope.CLUSTER);
+    }
+
+    CompletionStage<Response> of(RoutingContext http, GroupScope scope) {
         return LargeResponses.of(
                 http,
-                CompletableFuture.supplyAsync(problems::all, Thread::startVirtualThread)
+                scheduler
+                        .submit(
+                                Requester.of(http),
+                                () -> problems.all().stream()
+                                        .filter(one -> scope.includes(one.namespace()))
+                                        .toList())
                         .thenApply(all -> new GroupProblems(
                                 all.size(), all.stream().limit(MAX_PROBLEMS).toList()))
                         .thenCompose(answer -> bodies.unshared(
+                                http,
                                 answer.problems().size(),
                                 PROBLEM_BYTES,
                                 json -> StrictJson.mapper().writeValue(json, answer))));

@@ -9,6 +9,7 @@ import io.groupmembership.node.api.state.StateReader;
 import io.groupmembership.node.api.state.StateWriter;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.node.recent.GroupProblemTracker;
@@ -111,7 +112,7 @@ public class GroupResource {
                     if (!snapshot.known()) {
                         throw unknown(group);
                     }
-                    return bodies.view(snapshot, filter);
+                    return bodies.view(Requester.of(http), snapshot, filter);
                 }));
     }
 
@@ -201,9 +202,11 @@ public class GroupResource {
             responseCode = "200",
             description = "The members, the first 1,000 of them",
             content = @Content(schema = @Schema(implementation = SilentMembers.class)))
-    public CompletionStage<SilentMembers> silent(
-            @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
-        return silent.of(ResourceNames.group(namespace, groupName));
+    public CompletionStage<Response> silent(
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
+        return silent.of(http, ResourceNames.group(namespace, groupName)::equals);
     }
 
     @GET
@@ -217,9 +220,12 @@ public class GroupResource {
             description = "At most one problem with the lead, and one with the shards",
             content = @Content(schema = @Schema(implementation = GroupProblems.class)))
     public CompletionStage<GroupProblems> problems(
-            @PathParam("namespace") String namespace, @PathParam("group") String groupName) {
+            @PathParam("namespace") String namespace,
+            @PathParam("group") String groupName,
+            @Context RoutingContext http) {
         GroupKey group = ResourceNames.group(namespace, groupName);
-        return reads.readLocal(state -> problems.of(state, group)).thenApply(all -> new GroupProblems(all.size(), all));
+        return reads.readStale(http, state -> problems.of(state, group))
+                .thenApply(all -> new GroupProblems(all.size(), all));
     }
 
     @GET

@@ -7,6 +7,7 @@ import io.groupmembership.node.http.request.StrictJson;
 import io.groupmembership.node.http.response.LargeResponses;
 import io.groupmembership.protocol.api.Groups;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
@@ -22,6 +23,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 /** Lists all groups of the cluster. */
+@ApplicationScoped
 @Path("/v1/groups")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "groups")
@@ -47,18 +49,24 @@ public class GroupsResource {
             description = "The groups",
             content = @Content(schema = @Schema(implementation = Groups.class)))
     public CompletionStage<Response> groups(@Context RoutingContext http) {
+        return of(http, GroupScope.CLUSTER);
+    }
+
+    CompletionStage<Response> of(RoutingContext http, GroupScope scope) {
         return LargeResponses.of(
                 http,
-                reads.read(http, GroupsResource::groups)
+                reads.read(http, state -> groups(state, scope))
                         .thenCompose(groups -> bodies.unshared(
+                                http,
                                 groups.groups().size(),
                                 GROUP_BYTES,
                                 json -> StrictJson.mapper().writeValue(json, groups))));
     }
 
-    private static Groups groups(MembershipState state) {
+    private static Groups groups(MembershipState state, GroupScope scope) {
         long nowMillis = System.currentTimeMillis();
         return new Groups(state.groups().stream()
+                .filter(group -> scope.includes(group.group()))
                 .map(group -> new Groups.Group(
                         group.group().namespace(),
                         group.group().name(),

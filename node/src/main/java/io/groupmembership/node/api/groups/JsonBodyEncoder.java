@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.groupmembership.membership.GroupView;
+import io.groupmembership.node.api.state.FairScheduler;
 import io.groupmembership.node.http.memory.EncodedBody;
+import io.groupmembership.node.http.memory.FairQuota;
 import io.groupmembership.node.http.memory.HttpMemory;
-import io.groupmembership.node.http.memory.Quota;
 import io.groupmembership.node.http.memory.SharedBuffers;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -15,7 +17,7 @@ import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.impl.BufferImpl;
-import jakarta.annotation.PreDestroy;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,16 +26,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Encodes JSON that may be large into {@link SharedBuffers}. Small responses are encoded inline, and large ones on
- * separate threads. Concurrent requests for the same JSON share one encoding. The future fails with an
+ * Encodes JSON that may be large into {@link SharedBuffers}. Small responses are encoded inline, and large ones by
+ * the {@link FairScheduler}. Concurrent requests for the same JSON share one encoding. The future fails with an
  * {@link OverloadedException} if there is no memory for the response, or for its input while it waits to be encoded.
  */
 @ApplicationScoped
@@ -51,16 +50,22 @@ public class JsonBodyEncoder {
     private final Vertx vertx;
     private final SharedBuffers buffers;
     private final HttpMemory memory;
-    private final ExecutorService encoders = Executors.newFixedThreadPool(
-            2, Thread.ofPlatform().daemon().name("gm-encode-", 0).factory());
+    private final FairScheduler scheduler;
 
-    /** The requests for each JSON that is being encoded. Only the first one's content is kept. */
-    private final Map<Object, List<CompletableFuture<EncodedBody>>> waiting = new HashMap<>();
+    /** The JSON that is being encoded, by its key. Only the first request's content is kept. */
+    private final Map<Object, Encoding> encodings = new HashMap<>();
 
-    JsonBodyEncoder(Vertx vertx, SharedBuffers buffers, HttpMemory memory) {
+    /** The requests that wait for one JSON. The lock of {@link #encodings} guards it. */
+    private static final class Encoding {
+        private final List<Requester> requesters = new ArrayList<>();
+        private final List<CompletableFuture<EncodedBody>> results = new ArrayList<>();
+    }
+
+    JsonBodyEncoder(Vertx vertx, SharedBuffers buffers, HttpMemory memory, FairScheduler scheduler) {
         this.vertx = vertx;
         this.buffers = buffers;
         this.memory = memory;
+        this.scheduler = scheduler;
     }
 
     /** Writes one JSON value. */
@@ -69,16 +74,17 @@ public class JsonBodyEncoder {
         void write(JsonGenerator json) throws IOException;
     }
 
-    /** Encodes a view. */
-    public CompletableFuture<EncodedBody> view(ViewSnapshot snapshot) {
-        return view(snapshot, MetadataFilter.EVERYONE);
+    /** Returns how many items of the usual size would make JSON of this size. */
+    public static int itemsOf(long bytes) {
+        return Math.toIntExact(bytes / BYTES_PER_ITEM);
     }
 
     /** Encodes a view with only the selected members. */
-    public CompletableFuture<EncodedBody> view(ViewSnapshot snapshot, MetadataFilter filter) {
+    public CompletableFuture<EncodedBody> view(Requester requester, ViewSnapshot snapshot, MetadataFilter filter) {
         record Key(Object group, long view, long assignmentGeneration, MetadataFilter filter) {}
         GroupView view = snapshot.view();
         return encode(
+                requester,
                 new Key(view.group(), view.view(), snapshot.assignmentGeneration(), filter),
                 view.members().size(),
                 json -> ViewJson.writeView(json, view, filter.select(view.members()), snapshot.monitors()));
@@ -89,10 +95,10 @@ public class JsonBodyEncoder {
      *
      * @param itemBytes the heap that the content holds for each item, beyond the state
      */
-    public CompletableFuture<EncodedBody> unshared(int items, int itemBytes, Content content) {
+    public CompletableFuture<EncodedBody> unshared(RoutingContext http, int items, int itemBytes, Content content) {
         return items <= MAX_INLINE_ITEMS
-                ? encodeInline(new Object(), items, content)
-                : encodeAsync(new Object(), (long) items * itemBytes, content);
+                ? encodeInline(Requester.of(http), new Object(), items, content)
+                : encodeAsync(Requester.of(http), new Object(), (long) items * itemBytes, content);
     }
 
     /**
@@ -102,31 +108,52 @@ public class JsonBodyEncoder {
      * @param items about how many members the JSON has
      * @return completes with a body that the caller holds
      */
-    public CompletableFuture<EncodedBody> encode(Object key, int items, Content content) {
+    public CompletableFuture<EncodedBody> encode(Requester requester, Object key, int items, Content content) {
         if (items <= MAX_INLINE_ITEMS) {
-            return encodeInline(key, items, content);
+            return encodeInline(requester, key, items, content);
         }
         CompletableFuture<EncodedBody> result = new CompletableFuture<>();
-        synchronized (waiting) {
+        Encoding encoding;
+        synchronized (encodings) {
             Optional<EncodedBody> known = buffers.find(key);
             if (known.isPresent()) {
                 return CompletableFuture.completedFuture(known.get());
             }
-            List<CompletableFuture<EncodedBody>> requests = waiting.computeIfAbsent(key, _ -> new ArrayList<>());
-            requests.add(result);
-            if (requests.size() > 1) {
+            encoding = encodings.computeIfAbsent(key, _ -> new Encoding());
+            encoding.requesters.add(requester);
+            encoding.results.add(result);
+            if (encoding.results.size() > 1) {
                 return result;
             }
         }
-        Future.fromCompletionStage(encodeAsync(key, (long) items * REFERENCE_BYTES, content))
-                .onSuccess(body -> completeRequests(key, body))
-                .onFailure(failure -> removeRequests(key).forEach(request -> request.completeExceptionally(failure)));
+        Requester all = new Requester(requester.namespace(), () -> continuesIfWanted(key, encoding));
+        Future.fromCompletionStage(encodeAsync(all, key, (long) items * REFERENCE_BYTES, content))
+                .onSuccess(body -> complete(end(key, encoding), body))
+                .onFailure(failure -> end(key, encoding).forEach(one -> one.completeExceptionally(failure)));
         return result;
     }
 
+    /** Returns whether any of the clients still waits. If none does, later requests begin a new encoding. */
+    private boolean continuesIfWanted(Object key, Encoding encoding) {
+        synchronized (encodings) {
+            encoding.requesters.removeIf(one -> !one.isWaiting().getAsBoolean());
+            if (encoding.requesters.isEmpty()) {
+                encodings.remove(key, encoding);
+            }
+            return !encoding.requesters.isEmpty();
+        }
+    }
+
+    private List<CompletableFuture<EncodedBody>> end(Object key, Encoding encoding) {
+        synchronized (encodings) {
+            encodings.remove(key, encoding);
+            return encoding.results;
+        }
+    }
+
     /** Gives the body to all waiting requests, and caches it briefly for later ones unless memory is scarce. */
-    private void completeRequests(Object key, EncodedBody body) {
-        removeRequests(key).forEach(request -> request.complete(body.retainedDuplicate()));
+    private void complete(List<CompletableFuture<EncodedBody>> results, EncodedBody body) {
+        results.forEach(result -> result.complete(body.retainedDuplicate()));
         if (reservedBytes() < memory.answers().limit() / 2) {
             vertx.setTimer(CACHE_MILLIS, _ -> body.release());
         } else {
@@ -134,33 +161,30 @@ public class JsonBodyEncoder {
         }
     }
 
-    private List<CompletableFuture<EncodedBody>> removeRequests(Object key) {
-        synchronized (waiting) {
-            return Objects.requireNonNull(waiting.remove(key));
-        }
-    }
-
-    private CompletableFuture<EncodedBody> encodeInline(Object key, int items, Content content) {
+    private CompletableFuture<EncodedBody> encodeInline(Requester requester, Object key, int items, Content content) {
         ByteBuf few = Unpooled.buffer(256 + items * BYTES_PER_ITEM);
         write(new ByteBufOutputStream(few), content);
         try {
-            return CompletableFuture.completedFuture(buffers.share(key, BufferImpl.buffer(few)));
+            return CompletableFuture.completedFuture(buffers.share(requester.namespace(), key, BufferImpl.buffer(few)));
         } catch (OverloadedException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private CompletableFuture<EncodedBody> encodeAsync(Object key, long heldBytes, Content content) {
-        Quota readings = memory.readings();
+    private CompletableFuture<EncodedBody> encodeAsync(
+            Requester requester, Object key, long heldBytes, Content content) {
+        FairQuota readings = memory.readings();
+        String namespace = requester.namespace();
         // a single input is never refused for its size: it is small compared with the state itself
         long bytes = Math.min(heldBytes, readings.limit() / 2);
-        if (!readings.tryAcquire(bytes)) {
+        if (readings.mustGiveWay(namespace) || !readings.tryAcquire(namespace, bytes, readings.limit() / 8)) {
             return CompletableFuture.failedFuture(
                     new OverloadedException("too many large answers are waiting to be encoded: try again later"));
         }
         try {
-            return CompletableFuture.supplyAsync(() -> buffers.write(key, out -> write(out, content)), encoders)
-                    .whenComplete((_, _) -> readings.release(bytes));
+            return scheduler
+                    .submit(requester, () -> buffers.write(namespace, key, out -> write(out, content)))
+                    .whenComplete((_, _) -> readings.release(namespace, bytes));
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -178,10 +202,5 @@ public class JsonBodyEncoder {
     /** The bytes that large bodies use now. */
     public long reservedBytes() {
         return memory.answers().used();
-    }
-
-    @PreDestroy
-    void stop() {
-        encoders.shutdownNow();
     }
 }

@@ -91,6 +91,7 @@ public class LeadersResource {
                 reads.read(http, state -> leaders(state, group, at, brief)).thenCompose(found -> {
                     Leaders leaders = found.orElseThrow(() -> GroupResource.unknown(group));
                     return bodies.unshared(
+                            http,
                             leaders.terms().size(),
                             TERM_BYTES,
                             json -> StrictJson.mapper().writeValue(json, leaders));

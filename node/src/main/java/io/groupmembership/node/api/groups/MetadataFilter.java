@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record MetadataFilter(List<String> terms) {
     public static final String PARAMETER = "metadata";
 
-    static final MetadataFilter EVERYONE = new MetadataFilter(List.of());
+    public static final MetadataFilter EVERYONE = new MetadataFilter(List.of());
 
     /** The filter of a request. Throws a problem that names the parameter if a term can't match any member. */
     public static MetadataFilter of(RoutingContext http) {

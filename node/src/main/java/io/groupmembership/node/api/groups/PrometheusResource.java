@@ -97,7 +97,7 @@ public class PrometheusResource {
                 reads.read(http, state -> ViewSnapshot.of(state, group))
                         .thenApply(ViewSnapshot::view)
                         .thenCompose(view ->
-                                bodies.unshared(view.members().size(), JsonBodyEncoder.REFERENCE_BYTES, json -> {
+                                bodies.unshared(http, view.members().size(), JsonBodyEncoder.REFERENCE_BYTES, json -> {
                                     Optional<Member> leader = LeadEligibility.findLeader(view.members());
                                     json.writeStartArray();
                                     for (Member member : filter.select(view.members())) {

@@ -75,7 +75,7 @@ public class RemovalsResource {
                 http,
                 reads.read(http, state -> state.removals(group, sinceMillis))
                         .thenCompose(records -> bodies.unshared(
-                                records.size(), JsonBodyEncoder.REFERENCE_BYTES, json -> write(json, records))));
+                                http, records.size(), JsonBodyEncoder.REFERENCE_BYTES, json -> write(json, records))));
     }
 
     static Optional<Long> millis(RoutingContext http, String parameter) {

@@ -102,6 +102,7 @@ public class ShardsResource {
                 http,
                 reads.read(http, state -> state.shards(group).orElse(ShardMap.NONE))
                         .thenCompose(map -> bodies.unshared(
+                                http,
                                 map.summary().takers().size() + map.summary().count() / 16,
                                 ITEM_BYTES,
                                 json -> StrictJson.mapper()

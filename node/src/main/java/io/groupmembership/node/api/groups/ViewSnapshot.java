@@ -19,10 +19,11 @@ public record ViewSnapshot(GroupView view, boolean known, MonitorNames monitors,
     }
 
     /** The views of all groups at one moment. */
-    public static List<ViewSnapshot> ofAll(MembershipState state) {
+    public static List<ViewSnapshot> ofAll(MembershipState state, GroupScope scope) {
         MonitorNames monitors = MonitorNames.of(state);
         long generation = state.assignmentGeneration();
         return state.groups().stream()
+                .filter(summary -> scope.includes(summary.group()))
                 .map(summary -> of(state, summary.group(), monitors, generation))
                 .toList();
     }

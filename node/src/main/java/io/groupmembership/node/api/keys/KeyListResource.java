@@ -95,9 +95,17 @@ public class KeyListResource {
                                 state -> state.keys(
                                         namespace + prefix, after.isEmpty() ? "" : namespace + after, MAX_KEYS + 1))
                         .thenCompose(found -> bodies.unshared(
-                                found.size(),
+                                http,
+                                found.size() + (values ? JsonBodyEncoder.itemsOf(valueBytes(found)) : 0),
                                 FOUND_BYTES,
                                 json -> StrictJson.mapper().writeValue(json, page(name, found, values)))));
+    }
+
+    /** Returns about how many bytes of values the page has. */
+    private static long valueBytes(List<Map.Entry<String, KvEntry>> found) {
+        return Math.min(
+                MAX_VALUE_BYTES,
+                found.stream().mapToLong(one -> one.getValue().value().length).sum());
     }
 
     private static Keys page(String namespace, List<Map.Entry<String, KvEntry>> found, boolean values) {

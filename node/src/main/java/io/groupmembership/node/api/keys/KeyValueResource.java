@@ -8,6 +8,7 @@ import io.groupmembership.node.http.memory.SharedBuffers;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.EntityTags;
 import io.groupmembership.node.http.request.RequestHeaders;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.http.response.ResponseCleanup;
 import io.groupmembership.protocol.api.KeyVersion;
@@ -95,7 +96,9 @@ public class KeyValueResource {
     private EncodedBody shared(String storeKey, KvEntry entry, RoutingContext http) {
         record Value(String key, long version) {}
         EncodedBody body = buffers.share(
-                new Value(storeKey, entry.version()), BufferImpl.buffer(Unpooled.wrappedBuffer(entry.value())));
+                Requester.namespaceOf(http.request()),
+                new Value(storeKey, entry.version()),
+                BufferImpl.buffer(Unpooled.wrappedBuffer(entry.value())));
         ResponseCleanup.onEnd(http, body::release);
         return body;
     }

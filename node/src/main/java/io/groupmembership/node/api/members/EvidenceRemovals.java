@@ -34,7 +34,7 @@ class EvidenceRemovals {
 
     private CompletableFuture<Integer> remove(
             RoutingContext http, GroupKey group, Function<MembershipState, List<Command.Removal>> find, int attempts) {
-        return reads.read(http, find).thenCompose(targets -> {
+        return reads.readLatest(find).thenCompose(targets -> {
             if (targets.isEmpty()) {
                 return CompletableFuture.completedFuture(0);
             }

@@ -84,7 +84,7 @@ public class EvidenceResource {
         List<EvidenceValidation.Ended> ended = EvidenceValidation.ended(request);
         boolean byPerson = Boolean.TRUE.equals(request.byPerson());
         CompletableFuture<Void> checked =
-                byPerson ? requireNoAnswer(http, group, ended) : CompletableFuture.completedFuture(null);
+                byPerson ? requireNoAnswer(group, ended) : CompletableFuture.completedFuture(null);
         return checked.thenCompose(_ -> removals.remove(http, group, state -> {
                     List<Command.Removal> targets = targets(state, group, ended, byPerson ? "person" : "kubelet");
                     if (byPerson) {
@@ -121,16 +121,13 @@ public class EvidenceResource {
                 .thenApply(EvidenceResponse::new);
     }
 
-    private CompletableFuture<Void> requireNoAnswer(
-            RoutingContext http, GroupKey group, List<EvidenceValidation.Ended> ended) {
-        return reads.read(
-                        http,
-                        state -> ended.stream()
-                                .flatMap(one -> state
-                                        .member(group, one.memberId())
-                                        .filter(member -> member.incarnation() == one.incarnation())
-                                        .stream())
-                                .toList())
+    private CompletableFuture<Void> requireNoAnswer(GroupKey group, List<EvidenceValidation.Ended> ended) {
+        return reads.readLatest(state -> ended.stream()
+                        .flatMap(one -> state
+                                .member(group, one.memberId())
+                                .filter(member -> member.incarnation() == one.incarnation())
+                                .stream())
+                        .toList())
                 .thenCompose(members -> CompletableFuture.allOf(members.stream()
                         .map(member -> tracker.probe(group, member).thenAcceptAsync(answer -> {
                             if (answer != Availability.SILENT) {

@@ -144,6 +144,7 @@ public class NodesResource {
                 http,
                 reads.read(http, state -> monitoredBy(state, id))
                         .thenCompose(monitored -> bodies.unshared(
+                                http,
                                 monitored.size(),
                                 MONITORED_BYTES,
                                 json -> StrictJson.mapper().writeValue(json, answer(id, monitored)))));

@@ -29,6 +29,7 @@ import org.eclipse.microprofile.openapi.models.responses.APIResponse;
  */
 @OpenApiFilter(stages = OpenApiFilter.RunStage.BUILD)
 public final class OpenApiCustomizer implements OASFilter {
+    private static final String NAMESPACE_PATH = "/v1/namespaces/{namespace}";
     private static final String GROUP_PATH = "/v1/namespaces/{namespace}/groups/{group}";
     private static final String KEYS_PATH = "/v1/namespaces/{namespace}/kv";
 
@@ -153,11 +154,11 @@ public final class OpenApiCustomizer implements OASFilter {
                         type(SchemaType.ARRAY).items(OASFactory.createSchema().ref("Member")));
     }
 
-    private static void addStreams(OpenAPI api) {
-        Operation watchAll = OASFactory.createOperation()
-                .operationId("watchEverything")
+    private static Operation streamOfGroups(String id, String summary) {
+        return OASFactory.createOperation()
+                .operationId(id)
                 .addTag("watch")
-                .summary("A stream of every group's changes")
+                .summary(summary)
                 .description("Starts with one `snapshot` for each group. To resume, send Last-Event-ID, a log index.")
                 .addParameter(lastEventId())
                 .responses(OASFactory.createAPIResponses()
@@ -166,7 +167,18 @@ public final class OpenApiCustomizer implements OASFilter {
                                 OASFactory.createAPIResponse()
                                         .description("An endless stream")
                                         .content(content("text/event-stream", "Event"))));
+    }
+
+    private static void addStreams(OpenAPI api) {
+        Operation watchAll = streamOfGroups("watchEverything", "A stream of every group's changes");
         api.getPaths().addPathItem("/v1/watch", OASFactory.createPathItem().GET(watchAll));
+        Operation watchNamespace = streamOfGroups("watchNamespace", "A stream of the changes of a namespace's groups");
+        api.getPaths().getPathItem(NAMESPACE_PATH + "/groups").getGET().getParameters().stream()
+                .filter(parameter -> "namespace".equals(parameter.getName()))
+                .forEach(watchNamespace::addParameter);
+        api.getPaths()
+                .addPathItem(
+                        NAMESPACE_PATH + "/watch", OASFactory.createPathItem().GET(watchNamespace));
         api.addTag(OASFactory.createTag()
                 .name("watch")
                 .description(

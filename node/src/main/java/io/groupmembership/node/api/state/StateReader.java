@@ -3,6 +3,7 @@ package io.groupmembership.node.api.state;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.http.problem.Problems;
 import io.groupmembership.node.http.request.QueryParameters;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.raft.replica.Replica;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -18,21 +19,27 @@ import java.util.function.Function;
  */
 @ApplicationScoped
 public class StateReader {
-    /** Runs reads. They may wait for an entry to be applied, which an event loop must not. */
+    /** Runs the reads that decide on a change. They may wait for an entry to be applied, which an event loop must not. */
     private final Executor readers = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("gm-read-", 0).factory());
 
     private final Replica replica;
 
-    public StateReader(Replica replica) {
+    private final FairScheduler lists;
+
+    public StateReader(Replica replica, FairScheduler lists) {
+        this.lists = lists;
         this.replica = replica;
     }
 
-    /** Reads with the consistency that the request asks for: see {@link #isStale}. */
+    /** Reads for an answer, in its namespace's turn. The request sets the consistency: see {@link #isStale}. */
     public <T> CompletableFuture<T> read(RoutingContext http, Function<MembershipState, T> reader) {
-        return isStale(http)
-                ? readLocal(reader)
-                : replica.barrier().thenApplyAsync(reached -> replica.read(reader), readers);
+        return isStale(http) ? readStale(http, reader) : replica.barrier().thenCompose(_ -> readStale(http, reader));
+    }
+
+    /** Reads this node's state for an answer, in its namespace's turn, with or without a majority. */
+    public <T> CompletableFuture<T> readStale(RoutingContext http, Function<MembershipState, T> reader) {
+        return lists.submit(Requester.of(http), () -> replica.read(reader));
     }
 
     /**
@@ -47,12 +54,12 @@ public class StateReader {
         return replica.tryRead(reader).map(CompletableFuture::completedFuture).orElseGet(() -> readLocal(reader));
     }
 
-    /** Reads this node's state, with or without a majority. */
+    /** Reads this node's state for a decision, with or without a majority. */
     public <T> CompletableFuture<T> readLocal(Function<MembershipState, T> reader) {
         return CompletableFuture.supplyAsync(() -> replica.read(reader), readers);
     }
 
-    /** Reads after a barrier, whatever the request asks for. */
+    /** Reads for a decision, after a barrier, whatever the request asks for. */
     public <T> CompletableFuture<T> readLatest(Function<MembershipState, T> reader) {
         return replica.barrier().thenApplyAsync(_ -> replica.read(reader), readers);
     }

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Authorizes every request, to resources and routes alike. It never blocks an event loop: only the request waits for
@@ -37,6 +38,10 @@ import java.util.function.Supplier;
  */
 @ApplicationScoped
 public class AccessGuard {
+    private static final ResourceAttributes WATCH_ALL_GROUPS = new ResourceAttributes("watch", "groups", "", "");
+    private static final String NAMESPACES_HEADER = "Gm-Namespaces";
+    private static final int MAX_SUGGESTED_NAMESPACES = 50;
+
     private final Executor readers = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("gm-access-", 0).factory());
 
@@ -323,6 +328,15 @@ public class AccessGuard {
     public ProblemException denyForbidden(
             RoutingContext http, Caller caller, ResourceAttributes wanted, String reason) {
         audit.logDenied(http, caller, wanted, "forbidden", reason);
+        if (wanted.equals(WATCH_ALL_GROUPS)) {
+            // the status page then shows one of these instead
+            http.response()
+                    .putHeader(
+                            NAMESPACES_HEADER,
+                            control.authority().orElseThrow().suggestNamespaces(caller, wanted).stream()
+                                    .limit(MAX_SUGGESTED_NAMESPACES)
+                                    .collect(Collectors.joining(",")));
+        }
         return Problems.forbidden(caller.description() + " may not " + wanted.description() + ": " + reason);
     }
 

@@ -1,7 +1,8 @@
 package io.groupmembership.node.http.body;
 
-import io.groupmembership.node.http.memory.Quota;
+import io.groupmembership.node.http.memory.FairQuota;
 import io.groupmembership.node.http.problem.Problems;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.http.response.ProblemResponses;
 import io.groupmembership.node.http.response.ResponseCleanup;
 import io.netty.handler.codec.DecoderException;
@@ -44,7 +45,8 @@ public final class BodyCollector {
     private static final byte[] EMPTY = {};
 
     private final RoutingContext http;
-    private final Quota quota;
+    private final FairQuota quota;
+    private final String namespace;
     private final int maxBytes;
     private final long declaredBytes;
 
@@ -53,9 +55,10 @@ public final class BodyCollector {
     private long reservedBytes;
     private boolean ended;
 
-    private BodyCollector(RoutingContext http, Quota quota, int maxBytes, long declaredBytes) {
+    private BodyCollector(RoutingContext http, FairQuota quota, int maxBytes, long declaredBytes) {
         this.http = http;
         this.quota = quota;
+        this.namespace = Requester.namespaceOf(http.request());
         this.maxBytes = maxBytes;
         this.declaredBytes = declaredBytes;
     }
@@ -64,7 +67,7 @@ public final class BodyCollector {
      * Passes the request on if there is room for its body, and answers 413 or 429 otherwise. Call it before the
      * caller's rights are checked: the first parts arrive meanwhile.
      */
-    public static void reserve(RoutingContext http, Quota quota, int maxBytes) {
+    public static void reserve(RoutingContext http, FairQuota quota, int maxBytes) {
         MultiMap headers = http.request().headers();
         // the decoder has refused invalid lengths
         long declared = headers.contains(HttpHeaders.TRANSFER_ENCODING)
@@ -112,7 +115,9 @@ public final class BodyCollector {
     private boolean reserveOrReject(int capacity) {
         int copies = http.request().method().equals(HttpMethod.POST) ? COPIES_OF_JSON : 1;
         long more = (capacity <= TINY_BYTES ? 0 : (long) capacity * copies) - reservedBytes;
-        if (quota.tryAcquire(more, capacity <= SMALL_BYTES ? 0 : quota.limit() / 5)) {
+        boolean givesWay = more > 0 && reservedBytes == 0 && quota.mustGiveWay(namespace);
+        if (more == 0
+                || (!givesWay && quota.tryAcquire(namespace, more, capacity <= SMALL_BYTES ? 0 : quota.limit() / 5))) {
             reservedBytes += more;
             return true;
         }
@@ -191,6 +196,6 @@ public final class BodyCollector {
         if (!http.request().isEnded()) {
             bytes = EMPTY;
         }
-        quota.release(reservedBytes);
+        quota.release(namespace, reservedBytes);
     }
 }

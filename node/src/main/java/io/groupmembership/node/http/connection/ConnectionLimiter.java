@@ -4,6 +4,7 @@ import io.groupmembership.node.OpenFileLimit;
 import io.groupmembership.node.http.memory.HttpMemory;
 import io.groupmembership.node.http.memory.Quota;
 import io.groupmembership.node.http.memory.SlowClients;
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.tls.NativeTls;
 import io.groupmembership.node.tls.NodeTls;
@@ -20,6 +21,8 @@ import io.quarkus.vertx.http.HttpServerStart;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.impl.VertxInternal;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.ObservesAsync;
 import jakarta.inject.Singleton;
@@ -27,7 +30,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,15 +53,11 @@ public final class ConnectionLimiter {
     private static final int MAX_ADMIN_CONNECTIONS = 128;
     private static final long ADMIN_QUOTA_BYTES = 3L << 20;
 
-    /**
-     * A connection is closed only if it has been idle for this long. Before that, its request may be about to arrive.
-     */
-    private static final Duration MIN_IDLE_TIME = Duration.ofSeconds(1);
-
     /** A scan for idle connections visits all connections, so it runs rarely and closes many at once. */
     private static final Duration IDLE_SCAN_INTERVAL = Duration.ofMillis(100);
 
     private final SlowClients slowClients;
+    private final Quota sockets;
     private final NodeTls tls;
     private final int adminPort;
     private final Optional<NativeTls> nativeTls;
@@ -71,10 +69,13 @@ public final class ConnectionLimiter {
     ConnectionLimiter(HttpMemory memory, SlowClients slowClients, NodeTls tls, NodeIdentity identity)
             throws IOException {
         this.slowClients = slowClients;
+        this.sockets = memory.sockets();
         this.tls = tls;
         this.adminPort = identity.self().adminPort();
         this.clients = new PortBudget(
-                Math.min(MAX_CLIENT_CONNECTIONS, OpenFileLimit.ofThisProcess().maxClientConnections()),
+                Math.min(
+                        Math.min(MAX_CLIENT_CONNECTIONS, memory.maxConnections()),
+                        OpenFileLimit.ofThisProcess().maxClientConnections()),
                 memory.connections());
         this.nativeTls = tls.reloading().flatMap(NativeTls::ifAvailable);
         this.gate = tls.isOn()
@@ -103,6 +104,14 @@ public final class ConnectionLimiter {
         return ConnectionMeter.baseBytes(request.isSSL()) + ConnectionMeter.headBytes(request.uri(), request.headers());
     }
 
+    /** Counts the connection of an admitted request for that request's namespace. */
+    public static void countForNamespace(RoutingContext http) {
+        Channel channel = ((ConnectionBase) http.request().connection()).channel();
+        Optional.ofNullable(channel.pipeline().get(ConnectionMeter.class))
+                .ifPresent(connection -> connection.setNamespace(Requester.namespaceOf(http.request())));
+        http.next();
+    }
+
     /** Quarkus has no hook for new connections, so this finds the listening sockets of both ports. */
     void install(@ObservesAsync HttpServerStart event, Vertx vertx) {
         VertxInternal loops = (VertxInternal) vertx;
@@ -113,7 +122,8 @@ public final class ConnectionLimiter {
             forEachChannel(loops.getEventLoopGroup(), earlier -> {
                 if (listener.equals(earlier.parent()) && earlier.pipeline().get(OutboundQueue.class) == null) {
                     admit(port, earlier)
-                            .ifPresentOrElse(one -> one.install(slowClients), () -> SlowClients.abort(earlier));
+                            .ifPresentOrElse(
+                                    one -> one.install(slowClients, sockets), () -> SlowClients.abort(earlier));
                 }
             });
         });
@@ -187,7 +197,7 @@ public final class ConnectionLimiter {
                     if (HelloHint.NO_CERTIFICATE.isIn(hello)) {
                         nativeTls.ifPresent(faster -> faster.replaceHandler(channel));
                     }
-                    connection.get().install(slowClients);
+                    connection.get().install(slowClients, sockets);
                     context.fireChannelActive();
                     if (hello.length > 0) {
                         context.fireChannelRead(Unpooled.wrappedBuffer(hello)).fireChannelReadComplete();
@@ -210,11 +220,16 @@ public final class ConnectionLimiter {
         private final int maxConnections;
         private final Quota quota;
         private final Map<ConnectionMeter, Long> charged = new HashMap<>();
+        private final BodyLoad bodies = new BodyLoad(System::nanoTime);
         private long lastScanNanos = System.nanoTime() - IDLE_SCAN_INTERVAL.toNanos();
 
         PortBudget(int maxConnections, Quota quota) {
             this.maxConnections = maxConnections;
             this.quota = quota;
+        }
+
+        BodyLoad bodies() {
+            return bodies;
         }
 
         synchronized boolean add(ConnectionMeter connection, long bytes) {
@@ -252,23 +267,20 @@ public final class ConnectionLimiter {
             }
         }
 
-        /** Closes up to an eighth of all connections, the longest idle first. */
         private void closeIdle(ConnectionMeter spared) {
-            record Idle(ConnectionMeter connection, long nanos) {}
             long nowNanos = System.nanoTime();
             if (nowNanos - lastScanNanos < IDLE_SCAN_INTERVAL.toNanos()) {
                 return;
             }
             lastScanNanos = nowNanos;
-            List<Idle> idle = charged.keySet().stream()
-                    .map(one -> new Idle(one, one.expendableNanos(nowNanos)))
-                    .filter(one -> one.nanos > MIN_IDLE_TIME.toNanos() && !one.connection.equals(spared))
-                    .sorted(Comparator.comparingLong(Idle::nanos).reversed())
-                    .limit(charged.size() / 8 + 1)
+            List<IdleConnections.Connection<ConnectionMeter>> all = charged.keySet().stream()
+                    .filter(one -> !one.equals(spared))
+                    .map(one -> new IdleConnections.Connection<>(
+                            one, one.namespace(), one.expendableNanos(nowNanos), one.stalledNanos(nowNanos)))
                     .toList();
-            for (Idle one : idle) {
-                remove(one.connection);
-                SlowClients.abort(one.connection.channel());
+            for (ConnectionMeter one : IdleConnections.toClose(all)) {
+                remove(one);
+                SlowClients.abort(one.channel());
             }
         }
     }

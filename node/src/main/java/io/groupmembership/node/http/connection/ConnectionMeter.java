@@ -1,6 +1,8 @@
 package io.groupmembership.node.http.connection;
 
+import io.groupmembership.node.http.memory.Quota;
 import io.groupmembership.node.http.memory.SlowClients;
+import io.groupmembership.node.http.request.Requester;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -16,6 +18,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.net.impl.VertxHandler;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Estimates the heap that one connection uses, and charges it to the budget of its port. A connection that exceeds the
@@ -53,6 +56,10 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private volatile int unanswered;
     private volatile long quietSinceNanos = System.nanoTime();
     private long chargedBytes;
+    private volatile Optional<OutboundQueue> outbound = Optional.empty();
+
+    /** The namespace of the last request that was admitted. */
+    private volatile String namespace = Requester.CLUSTER;
 
     ConnectionMeter(Channel channel, ConnectionLimiter.PortBudget port, boolean encrypted) {
         this.channel = channel;
@@ -74,9 +81,11 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     }
 
     /** Adds the handlers to the pipeline. Call this on the connection's event loop, after Vert.x has added TLS. */
-    void install(SlowClients slowClients) {
+    void install(SlowClients slowClients, Quota sockets) {
+        OutboundQueue queue = new OutboundQueue(channel, slowClients, sockets, encrypted);
+        outbound = Optional.of(queue);
         ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
-        for (var handler : List.of(new OutboundQueue(channel, slowClients, encrypted), new InboundByteCounter())) {
+        for (var handler : List.of(queue, new InboundByteCounter())) {
             if (tls == null) {
                 channel.pipeline().addFirst(handler);
             } else {
@@ -94,9 +103,12 @@ final class ConnectionMeter extends ChannelDuplexHandler {
             if (!begun) {
                 // with TLS, Vert.x adds its handlers only after the handshake
                 begun = true;
-                channel.pipeline()
-                        .addBefore(
-                                channel.pipeline().context(VertxHandler.class).name(), null, ConnectionMeter.this);
+                String vertx = channel.pipeline().context(VertxHandler.class).name();
+                channel.pipeline().addBefore(vertx, null, ConnectionMeter.this);
+                if (encrypted) {
+                    channel.pipeline()
+                            .addBefore(vertx, null, new BodyPacer(port.bodies(), ConnectionMeter.this::setPaused));
+                }
             }
             arrivingBytes += (long) ((ByteBuf) message).readableBytes() * BYTES_PER_ARRIVING_BYTE;
             context.fireChannelRead(message);
@@ -127,6 +139,19 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         var _ = context.write(message, ends ? promise.unvoid().addListener(this::onResponseWritten) : promise);
     }
 
+    private void setPaused(boolean isPaused) {
+        // the pipeline of a closed connection is empty
+        VertxHandler<?> vertx = channel.pipeline().get(VertxHandler.class);
+        if (vertx == null) {
+            return;
+        }
+        if (isPaused) {
+            vertx.getConnection().doPause();
+        } else {
+            vertx.getConnection().doResume();
+        }
+    }
+
     private void onResponseWritten(io.netty.util.concurrent.Future<?> written) {
         if (written.isSuccess()) {
             addUnanswered(-1);
@@ -149,6 +174,18 @@ final class ConnectionMeter extends ChannelDuplexHandler {
                 SlowClients.abort(channel);
             }
         }
+    }
+
+    String namespace() {
+        return namespace;
+    }
+
+    void setNamespace(String ofRequest) {
+        namespace = ofRequest;
+    }
+
+    long stalledNanos(long nowNanos) {
+        return outbound.map(queue -> queue.stalledNanos(nowNanos)).orElse(0L);
     }
 
     Channel channel() {

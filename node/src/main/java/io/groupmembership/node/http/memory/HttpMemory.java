@@ -13,9 +13,22 @@ import java.util.Map;
  * @param readings heap: what was read from the state, and waits to be encoded
  * @param answers direct memory: large answers and events, however many clients share them
  * @param unsent direct memory: all other bytes that sockets have not taken yet
+ * @param sockets kernel memory: the larger send buffers of the connections that have had much to send
+ * @param maxConnections how many connections fit, with {@link #SOCKET_BYTES} each, into half the size of the heap
  */
 public record HttpMemory(
-        Quota connections, Quota streams, Quota bodies, Quota handovers, Quota readings, Quota answers, Quota unsent) {
+        Quota connections,
+        Quota streams,
+        FairQuota bodies,
+        FairQuota handovers,
+        FairQuota readings,
+        FairQuota answers,
+        Quota unsent,
+        Quota sockets,
+        int maxConnections) {
+    /** What the kernel may keep for one connection until its client has read it. */
+    public static final int SOCKET_BYTES = 32 * 1024;
+
     private static final long MIB = 1 << 20;
 
     public static HttpMemory ofThisProcess() {
@@ -37,21 +50,32 @@ public record HttpMemory(
         return new HttpMemory(
                 new Quota(connections),
                 new Quota(connections / 6 * 5),
-                new Quota(20 * MIB),
-                new Quota(16 * MIB),
-                new Quota(Math.min(heapBytes / 16, 64 * MIB)),
-                new Quota(directBytes / 2),
-                new Quota(Math.min(directBytes / 6, 32 * MIB)));
+                new FairQuota(20 * MIB),
+                new FairQuota(16 * MIB),
+                new FairQuota(Math.min(heapBytes / 16, 64 * MIB)),
+                new FairQuota(directBytes / 2),
+                new Quota(Math.min(directBytes / 6, 32 * MIB)),
+                new Quota(heapBytes / 8),
+                Math.toIntExact(Math.max(heapBytes, 384 * MIB) / 2 / SOCKET_BYTES));
     }
 
     public Map<String, Quota> byName() {
         return Map.of(
-                "connections", connections,
-                "streams", streams,
-                "bodies", bodies,
-                "handovers", handovers,
-                "readings", readings,
-                "answers", answers,
-                "unsent", unsent);
+                "connections",
+                connections,
+                "streams",
+                streams,
+                "bodies",
+                bodies.total(),
+                "handovers",
+                handovers.total(),
+                "readings",
+                readings.total(),
+                "answers",
+                answers.total(),
+                "unsent",
+                unsent,
+                "sockets",
+                sockets);
     }
 }

@@ -1,5 +1,6 @@
 package io.groupmembership.node.http.memory;
 
+import io.groupmembership.node.http.request.Requester;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
 /**
  * Allocates direct memory for large responses and events, within one quota. Equal content that is being sent to several
  * clients shares one buffer, which counts once. If the quota is exhausted, clients that have stopped reading are
- * disconnected, so that the next attempt succeeds. Thread-safe.
+ * disconnected, so that the next attempt succeeds. A buffer counts for the namespace that has asked for it first. Thread-safe.
  */
 @Singleton
 public final class SharedBuffers {
@@ -33,7 +34,7 @@ public final class SharedBuffers {
 
     private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(true, true);
 
-    private final Quota quota;
+    private final FairQuota quota;
     private final SlowClients slowClients;
     private final Map<Object, RefCountedBytes> inUse = new ConcurrentHashMap<>();
 
@@ -61,12 +62,13 @@ public final class SharedBuffers {
      *
      * @throws OverloadedException if there is no room
      */
-    public EncodedBody share(Object key, Buffer bytes) {
+    public EncodedBody share(String namespace, Object key, Buffer bytes) {
         if (bytes.length() <= SMALL_BYTES) {
             return EncodedBody.of(bytes);
         }
         return find(key)
                 .orElseGet(() -> fill(
+                        namespace,
                         key,
                         parts -> parts.add(bytes.length())
                                 .writeBytes(((BufferImpl) bytes).byteBuf(), 0, bytes.length())));
@@ -77,12 +79,12 @@ public final class SharedBuffers {
      *
      * @throws OverloadedException if there is no room
      */
-    public EncodedBody write(Object key, Consumer<OutputStream> content) {
-        return fill(key, content::accept);
+    public EncodedBody write(String namespace, Object key, Consumer<OutputStream> content) {
+        return fill(namespace, key, content::accept);
     }
 
-    private EncodedBody fill(Object key, Consumer<Parts> content) {
-        Parts parts = new Parts();
+    private EncodedBody fill(String namespace, Object key, Consumer<Parts> content) {
+        Parts parts = new Parts(namespace);
         try {
             content.accept(parts);
         } catch (RuntimeException | Error e) {
@@ -100,10 +102,20 @@ public final class SharedBuffers {
     /** Grows by adding parts: a single buffer would need twice its size to grow. */
     private final class Parts extends OutputStream {
         private final List<ByteBuf> parts = new ArrayList<>();
+        private final String namespace;
         private long reservedBytes;
 
+        Parts(String namespace) {
+            this.namespace = namespace;
+        }
+
         ByteBuf add(int bytes) {
-            if (!quota.tryAcquire(bytes, reservedBytes + bytes <= MEDIUM_BYTES ? 0 : quota.limit() / 8)) {
+            boolean isLarge = reservedBytes + bytes > MEDIUM_BYTES;
+            if (isLarge && reservedBytes <= MEDIUM_BYTES && quota.mustGiveWay(namespace)) {
+                throw new OverloadedException("the answers to " + Requester.describe(namespace)
+                        + " take more than an equal share of this node's memory: read them, or try again later");
+            }
+            if (!quota.tryAcquire(namespace, bytes, isLarge ? quota.limit() / 8 : 0)) {
                 slowClients.closeStalled();
                 throw new OverloadedException(
                         "this answer does not fit into the " + (quota.limit() >> 20)
@@ -139,7 +151,7 @@ public final class SharedBuffers {
 
         void free() {
             parts.forEach(ByteBuf::release);
-            quota.release(reservedBytes);
+            quota.release(namespace, reservedBytes);
         }
     }
 }

@@ -14,7 +14,8 @@ import java.util.SequencedMap;
  */
 @Singleton
 public final class SlowClients {
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
+    /** A client that has read nothing for this long has stopped reading. */
+    public static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
     private record UnsentBytes(long bytes, boolean holdsShared, long sinceNanos) {}
 

@@ -7,6 +7,7 @@ import io.groupmembership.node.raft.commit.GroupCommit.CommitStats;
 import io.groupmembership.node.raft.ratis.LogSyncTimer;
 import io.groupmembership.node.raft.ratis.SendWindow;
 import io.groupmembership.node.raft.replica.OverloadedException;
+import io.groupmembership.protocol.Limits;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Gives large values a {@link GroupCommit} of their own, so that no other request waits while the leader holds them
- * back, and refuses them if the nodes can't keep up. Each of the two queues has half of the bytes.
+ * back, and refuses them if the nodes can't keep up. Each of the two queues has half of the bytes. A batch of joins that is larger than any value counts as one too.
  *
  * <ol>
  *   <li>After a batch of large values that took more than two seconds, they are refused for twice as long as it took,
@@ -86,6 +87,7 @@ public final class CommitQueues implements AutoCloseable {
             case Command.KvPut put -> put.value().length > MAX_SMALL_VALUE_BYTES;
             case Command.IfLeader fenced -> hasLargeValue(fenced.write());
             case Command.IfOwner fenced -> hasLargeValue(fenced.write());
+            case Command.Join join -> CommandSize.estimate(join) > Limits.VALUE_BYTES;
             default -> false;
         };
     }
@@ -110,7 +112,7 @@ public final class CommitQueues implements AutoCloseable {
     private static OverloadedException tooSlow(long retryAfterNanos) {
         return new OverloadedException(
                 "the nodes take too long to replicate values of more than " + MAX_SMALL_VALUE_BYTES
-                        + " bytes; try again later",
+                        + " bytes, and batches of joins that are larger than any value; try again later",
                 Duration.ofNanos(retryAfterNanos));
     }
 

@@ -9,6 +9,7 @@ import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.GroupPolicy;
 import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.node.api.InMemoryReplica;
+import io.groupmembership.node.api.state.FairScheduler;
 import io.groupmembership.node.api.state.StateReader;
 import io.groupmembership.node.http.problem.ProblemException;
 import io.groupmembership.protocol.HeartbeatMode;
@@ -31,7 +32,8 @@ class RestoreWaitGuardTest {
 
     private final InMemoryReplica replica = new InMemoryReplica();
     private final AtomicLong clockNanos = new AtomicLong();
-    private final RestoreWaitGuard earlier = new RestoreWaitGuard(replica, new StateReader(replica), clockNanos::get);
+    private final RestoreWaitGuard earlier =
+            new RestoreWaitGuard(replica, new StateReader(replica, new FairScheduler()), clockNanos::get);
 
     @AfterEach
     void stop() {
@@ -84,7 +86,8 @@ class RestoreWaitGuardTest {
         clockNanos.set(Duration.ofSeconds(15).toNanos());
         assertThat(earlier.recordEnd()).isTrue();
 
-        RestoreWaitGuard restarted = new RestoreWaitGuard(replica, new StateReader(replica), clockNanos::get);
+        RestoreWaitGuard restarted =
+                new RestoreWaitGuard(replica, new StateReader(replica, new FairScheduler()), clockNanos::get);
         assertThat(restarted.admit(WITH_LEASE)).succeedsWithin(TIMEOUT);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.node.api.RawHttp;
-import io.groupmembership.node.http.memory.Quota;
+import io.groupmembership.node.http.memory.FairQuota;
 import io.groupmembership.node.http.response.ResponseCleanup;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -35,7 +35,7 @@ class BodyCollectorTest {
         Router router = Router.router(vertx);
         router.route().handler(http -> {
             ResponseCleanup.onEnd(http, () -> status.complete(http.response().getStatusCode()));
-            BodyCollector.reserve(http, new Quota(10 * BYTES), BYTES);
+            BodyCollector.reserve(http, new FairQuota(10 * BYTES), BYTES);
         });
         BodyCollector.collect(router.route(), BYTES, Duration.ofSeconds(1));
         int port = vertx.createHttpServer()

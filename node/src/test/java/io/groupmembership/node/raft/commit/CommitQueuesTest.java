@@ -6,15 +6,20 @@ import static org.awaitility.Awaitility.await;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.raft.replica.OverloadedException;
+import io.groupmembership.protocol.HeartbeatMode;
 import io.groupmembership.protocol.lease.Grant;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,7 +77,26 @@ class CommitQueuesTest {
     static Stream<Command> largeWrites() {
         GroupKey group = new GroupKey("default", "jobs");
         return Stream.of(
-                LARGE, new Command.IfLeader(group, 1, LARGE), new Command.IfOwner(group, new Grant(0, 1), LARGE));
+                LARGE,
+                new Command.IfLeader(group, 1, LARGE),
+                new Command.IfOwner(group, new Grant(0, 1), LARGE),
+                new Command.Join(
+                        group,
+                        IntStream.range(0, 200)
+                                .mapToObj(CommitQueuesTest::largeJoiner)
+                                .toList()));
+    }
+
+    private static Command.Joiner largeJoiner(int number) {
+        return new Command.Joiner(
+                MemberSpec.of(
+                        "m" + number,
+                        "h:1",
+                        HeartbeatMode.TCP,
+                        "h:1",
+                        Optional.empty(),
+                        Map.of("note", "n".repeat(4_000))),
+                OptionalLong.empty());
     }
 
     @ParameterizedTest
