@@ -9,11 +9,32 @@ export class Refused extends Error {
   /**
    * @param {number} status of HTTP
    * @param {string} detail for people
+   * @param {string[]} [namespaces] where the caller may have the right that it lacks for the whole cluster
    */
-  constructor(status, detail) {
+  constructor(status, detail, namespaces = []) {
     super(detail);
     this.status = status;
+    this.namespaces = namespaces;
   }
+}
+
+/**
+ * Whether the node refused a request with this status.
+ * @param {unknown} problem
+ * @param {number} status
+ * @returns {problem is Refused}
+ */
+export function hasStatus(problem, status) {
+  return problem instanceof Refused && problem.status === status;
+}
+
+/**
+ * Says why a panel has no data. A refusal names the missing right.
+ * @param {unknown} problem
+ */
+export function whyUnknown(problem) {
+  if (hasStatus(problem, 403)) return `Not allowed: ${problem.message}.`;
+  return `Unknown: ${problem instanceof Refused ? problem.message : 'the node does not answer'}.`;
 }
 
 /**
@@ -23,6 +44,10 @@ export class Refused extends Error {
  */
 export async function open(path, { headers = {}, signal }) {
   const known = token();
+  const odd = known?.match(/[^!-~]/u)?.[0].codePointAt(0);
+  if (odd !== undefined) {
+    throw new Refused(401, `it has the character U+${odd.toString(16).toUpperCase().padStart(4, '0')}, such as a curly quote or an invisible space from copying`);
+  }
   const response = await fetch(path, {
     headers: known ? { ...headers, Authorization: `Bearer ${known}` } : headers,
     signal,
@@ -30,14 +55,20 @@ export async function open(path, { headers = {}, signal }) {
   });
   if (!response.ok) {
     const problem = await response.json().catch(() => ({}));
-    throw new Refused(response.status, String(problem.detail ?? `the node answered ${response.status}`));
+    const namespaces = response.headers.get('Gm-Namespaces')?.match(/[^,]+/g) ?? [];
+    throw new Refused(response.status, String(problem.detail ?? `the node answered ${response.status}`), namespaces);
   }
   return response;
 }
 
+/** @param {string} namespace empty for the whole cluster */
+export function namespacePath(namespace) {
+  return namespace === '' ? 'v1' : `v1/namespaces/${encodeURIComponent(namespace)}`;
+}
+
 /** @param {{ namespace: string, group: string }} of */
 export function groupPath(of) {
-  return `v1/namespaces/${encodeURIComponent(of.namespace)}/groups/${encodeURIComponent(of.group)}`;
+  return `${namespacePath(of.namespace)}/groups/${encodeURIComponent(of.group)}`;
 }
 
 /**

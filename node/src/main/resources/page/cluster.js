@@ -5,6 +5,8 @@ const MOST_MEMBERS = 200_000;
 /** As many as a node remembers. */
 const MOST_CHANGES = 4096;
 const HOUR_MILLIS = 3600 * 1000;
+/** A group counts as losing members for this long after a crash. */
+const LATELY_MILLIS = 120_000;
 
 /**
  * @typedef {{ memberId: string, address: string, incarnation: number, monitor: string, hasAgent: boolean,
@@ -19,7 +21,7 @@ const HOUR_MILLIS = 3600 * 1000;
  *   leader: string | null, joined: number, left: Record<string, number>, summary: string }} Change at is in
  *   milliseconds since 1970
  *
- * @typedef {{ hourAgo: number | null, crashed: number, leaderSince: number | null, leaderBefore: number | null }} Past
+ * @typedef {{ hourAgo: number | null, crashed: number, crashedLately: number, leaderSince: number | null, leaderBefore: number | null }} Past
  *   hourAgo is null if it is unknown; the leader has led since leaderSince, or since some time before leaderBefore
  */
 
@@ -28,11 +30,22 @@ export function groupKey(of) {
   return of.namespace === 'default' ? of.group : `${of.namespace}/${of.group}`;
 }
 
+/**
+ * The reverse of groupKey.
+ * @param {string} key
+ */
+export function groupOf(key) {
+  const slash = key.indexOf('/');
+  return { namespace: slash < 0 ? 'default' : key.slice(0, slash), group: key.slice(slash + 1) };
+}
+
 export class Cluster {
   /** @type {Map<string, Group>} */
   groups = new Map();
   /** @type {Change[]} oldest first */
   changes = [];
+  /** @type {number | null} changes before this time are missing */
+  forgottenBefore = null;
   /** The number of members; in large clusters not all of them are kept. */
   size = 0;
   /** Grows with each change of the members; 0 until the first views have come. */
@@ -77,6 +90,22 @@ export class Cluster {
   mayHave(member) {
     const group = this.groups.get(groupKey(member));
     return group === undefined || group.members.size < group.size || group.members.has(member.incarnation);
+  }
+
+  /**
+   * @param {number[]} incarnations
+   * @returns {Map<string, number>} how many of them each group has, by its key
+   */
+  countByGroup(incarnations) {
+    const wanted = new Set(incarnations);
+    /** @type {Map<string, number>} */
+    const counts = new Map();
+    for (const group of wanted.size === 0 ? [] : this.groups.values()) {
+      for (const incarnation of group.members.keys()) {
+        if (wanted.has(incarnation)) counts.set(group.key, (counts.get(group.key) ?? 0) + 1);
+      }
+    }
+    return counts;
   }
 
   /** @returns {Map<string, number>} the view of each group without members, by its key */
@@ -216,7 +245,18 @@ export class Cluster {
         this.changes.push(change);
       }
     }
-    if (this.changes.length > MOST_CHANGES * 1.25) this.changes = this.changes.slice(-MOST_CHANGES);
+    if (this.changes.length > MOST_CHANGES * 1.25) {
+      this.changes = this.changes.slice(-MOST_CHANGES);
+      this.forgottenBefore = this.changes.find((change) => change.at !== null)?.at ?? null;
+    }
+  }
+
+  /**
+   * Whether changes of the last hour are missing.
+   * @param {number} now
+   */
+  lacksChanges(now) {
+    return this.forgottenBefore !== null && this.forgottenBefore > now - HOUR_MILLIS;
   }
 
   /**
@@ -226,12 +266,12 @@ export class Cluster {
    */
   past(now) {
     const from = now - HOUR_MILLIS;
-    const oldest = this.changes.find((change) => change.at !== null)?.at ?? now;
+    const oldest = this.forgottenBefore ?? this.changes.find((change) => change.at !== null)?.at ?? now;
     /** @type {Map<string, Past & { grown: number, begun: boolean, settled: boolean }>} */
     const past = new Map();
     for (const group of this.groups.values()) {
       past.set(group.key, {
-        hourAgo: null, crashed: 0, leaderSince: null, leaderBefore: oldest, grown: 0, begun: false, settled: false,
+        hourAgo: null, crashed: 0, crashedLately: 0, leaderSince: null, leaderBefore: oldest, grown: 0, begun: false, settled: false,
       });
     }
     // a change without a time gets that of the next one: it is no later
@@ -246,6 +286,7 @@ export class Cluster {
         const gone = Object.values(change.left).reduce((sum, each) => sum + each, 0);
         of.grown += change.joined - gone;
         of.crashed += change.left.crashed ?? 0;
+        if (at > now - LATELY_MILLIS) of.crashedLately += change.left.crashed ?? 0;
         of.begun ||= change.view === 1;
       }
       if (!of.settled && change.leader === group.leader) {

@@ -42,11 +42,10 @@ async function* lines(body, heard) {
  * Reads a stream until it ends, fails or falls silent.
  * @param {string} path
  * @param {{ after: string | null, cluster?: string | null, opened?: (cluster: string | null) => void,
- *   heard?: () => void }} options after is the id of the last known event, and cluster the one that it came from
+ *   heard?: () => void, ending?: AbortController }} options after is the id of the last known event, and cluster the one that it came from
  * @returns {AsyncGenerator<ServerEvent>}
  */
-export async function* events(path, { after, cluster = null, opened = () => {}, heard = () => {} }) {
-  const ending = new AbortController();
+export async function* events(path, { after, cluster = null, opened = () => {}, heard = () => {}, ending = new AbortController() }) {
   let silence = setTimeout(() => ending.abort(), SILENT_MILLIS);
   const alive = () => {
     clearTimeout(silence);

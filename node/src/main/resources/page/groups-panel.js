@@ -2,6 +2,7 @@
 
 import { html, render } from './lit-html/lit-html.js';
 import { count, duration, number } from './words.js';
+import { name } from './name.js';
 import { WindowedList } from './windowed-list.js';
 
 /** @typedef {import('./cluster.js').Group & { past: import('./cluster.js').Past, silent: number }} ShownGroup */
@@ -11,7 +12,7 @@ import { WindowedList } from './windowed-list.js';
  * @param {ShownGroup} group
  */
 function hurt(group) {
-  return group.past.crashed + group.silent;
+  return group.past.crashedLately + group.silent;
 }
 
 const NAMES = new Intl.Collator('en', { numeric: true });
@@ -22,10 +23,12 @@ export class GroupsPanel {
   /** @type {string | null} */
   #chosen = null;
   #now = 0;
+  /** Stands before a count of crashes that may be too low. */
+  #atLeast = '';
   /** @type {Map<string, import('./live.js').Shards>} */
   #shards = new Map();
   /** @type {string | null} */
-  #unknown = null;
+  #unknown = '';
 
   /**
    * @param {HTMLElement} element
@@ -58,6 +61,7 @@ export class GroupsPanel {
     this.#chosen = chosen;
     this.#shards = shards;
     this.#now = now;
+    this.#atLeast = cluster.lacksChanges(now) ? '≥ ' : '';
     const past = cluster.past(now);
     const groups = [...cluster.groups.values()].map((group) => ({
       ...group,
@@ -65,8 +69,8 @@ export class GroupsPanel {
       silent: silent.get(group.key) ?? 0,
     }));
     if (groups.length !== this.#places.size || groups.some((group) => !this.#places.has(group.key))) {
-      const names = groups.map((group) => group.key).sort(NAMES.compare);
-      this.#places = new Map(names.map((name, place) => [name, place]));
+      const keys = groups.map((group) => group.key).sort(NAMES.compare);
+      this.#places = new Map(keys.map((key, place) => [key, place]));
     }
     const place = (/** @type {ShownGroup} */ group) => this.#places.get(group.key) ?? 0;
     const waits = (/** @type {ShownGroup} */ group) => shards.get(group.key)?.problem !== undefined;
@@ -94,7 +98,7 @@ export class GroupsPanel {
     const before = hourAgo === null ? '' : `, ${number(hourAgo)} an hour ago`;
     const shards = this.#shards.get(group.key);
     const owned = shards ? `, ${number(shards.owned)} of ${count(shards.count, 'shard')} owned` : '';
-    return `${group.key}: ${count(group.size, 'member')}${before}, ${number(crashed)} crashed, led by ${group.leader ?? 'nobody'}${owned}`;
+    return `${group.key}: ${count(group.size, 'member')}${before}, ${this.#atLeast}${number(crashed)} crashed, led by ${group.leader ?? 'nobody'}${owned}`;
   }
 
   /** @param {ShownGroup} group */
@@ -110,11 +114,11 @@ export class GroupsPanel {
   #row(group) {
     const { hourAgo, crashed, leaderSince, leaderBefore } = group.past;
     const leads = leaderSince !== null ? duration(this.#now - leaderSince) : `> ${duration(this.#now - (leaderBefore ?? this.#now))}`;
-    return html`<span class="name">${group.key}${this.#shardsText(group)}</span
+    return html`<span class="name">${name(group.key)}${this.#shardsText(group)}</span
       ><span class="number strong">${number(group.size)}</span
       ><span class="number">${hourAgo === null ? '–' : number(hourAgo)}</span
-      ><span class="number" data-alarming=${crashed > 0}>${number(crashed)}</span
-      ><span class="leader">${group.leader ?? 'nobody'}</span
+      ><span class="number" data-alarming=${group.past.crashedLately > 0}>${this.#atLeast}${number(crashed)}</span
+      ><span class="leader">${name(group.leader ?? 'nobody')}</span
       ><span class="number">${group.leader === null ? '' : leads}</span>`;
   }
 }

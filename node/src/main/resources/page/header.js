@@ -1,6 +1,7 @@
 /** Shows the verdict, the nodes, and the age of the data. */
 
 import { html, render } from './lit-html/lit-html.js';
+import { signOut, token } from './token.js';
 import { duration, number } from './words.js';
 
 /** The page polls every two seconds. */
@@ -11,7 +12,7 @@ const part = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 /** @param {import('./verdict.js').NodeState} node */
 function nodeItem(node) {
-  const state = node.isSilent ? 'does not answer' : node.role || 'follower';
+  const state = node.isSilent ? 'does not answer' : node.isInDoubt ? 'unknown' : node.role || 'follower';
   const name = node.address && !node.isSelf ? html`<a href="${node.address}/" rel="noreferrer">${node.nodeId}</a>` : html`<b>${node.nodeId}</b>`;
   return html`<li data-alarming=${node.isSilent}>${name}<span>${state}</span><span class="load">${node.members === null ? '' : `monitors ${number(node.members)}`}</span></li>`;
 }
@@ -42,10 +43,24 @@ export function showFreshness(live, group, now) {
   document.body.dataset.live = String(isLive);
   const newest = live.cluster.changes.at(-1)?.at ?? null;
   render(
-    html`<span class="live">${isLive ? 'Live' : live.heardAt === 0 || live.unauthenticated ? 'Not connected' : `Not live: ${live.isStreaming ? `nothing heard for ${duration(age)}` : 'reconnecting the stream'}`}</span>
+    html`<span class="live">${isLive ? 'Live' : live.heardAt === 0 || live.refusal ? 'Not connected' : `Not live: ${live.isStreaming ? `nothing heard for ${duration(age)}` : 'reconnecting the stream'}`}</span>
       <span>${live.raft.value ? `as ${live.raft.value.nodeId} sees it` : ''}</span>
       <span>${group ? `${group.key} is at view ${number(group.view)}` : live.position === null ? '' : `log position ${number(Number(live.position))}`}</span>
       <span>${newest === null ? '' : `last change ${duration(live.now() - newest)} ago`}</span>`,
     part('freshness'),
+  );
+}
+
+/**
+ * @param {string} namespace the one that is shown; empty for all
+ * @param {() => void} change asks for another token or namespace
+ */
+export function showSession(namespace, change) {
+  const hasToken = token() !== null;
+  render(
+    html`<span>${namespace === '' ? 'All namespaces' : `Namespace ${namespace}`}</span>
+      <button type="button" id="change-access" @click=${change}>${hasToken ? 'Change token or namespace' : 'Change namespace'}</button>
+      ${hasToken ? html`<button type="button" id="sign-out" @click=${signOut}>Sign out</button>` : ''}`,
+    part('session'),
   );
 }

@@ -3,6 +3,7 @@
 import { html, render } from './lit-html/lit-html.js';
 import { Terms } from './terms.js';
 import { duration, moment, time } from './words.js';
+import { name, shorten } from './name.js';
 import { WindowedList } from './windowed-list.js';
 
 /**
@@ -30,7 +31,7 @@ export class LeadersPanel {
   #oldest = Infinity;
   #isChosen = false;
   /** @type {string | null} */
-  #unknown = null;
+  #unknown = '';
 
   /**
    * @param {HTMLElement} element
@@ -89,7 +90,7 @@ export class LeadersPanel {
     // the oldest first, so that a short term is drawn over the end of the one before
     const shown = terms.filter((term) => (term.until ?? Infinity) > from).reverse();
     // styles are set as a property, because the content security policy forbids them in markup
-    return html`<span class="name">${group.key}</span
+    return html`<span class="name">${name(group.key)}</span
       ><span class="track">${problem ??
       shown.map(
         (term) => html`<span
@@ -97,7 +98,7 @@ export class LeadersPanel {
           data-ended=${term.until === null ? 'no' : isAlarming(term) ? 'badly' : 'yes'}
           title=${describe(term)}
           .style=${`left: ${percent(term.since)}%; right: ${100 - percent(term.until ?? Infinity)}%`}
-          >${term.memberId}${term.reason === '' ? '' : html` <i>${term.why.split(':')[0]}</i>`}</span>`,
+          >${shorten(term.memberId)}${term.reason === '' ? '' : html` <i>${term.why.split(':')[0]}</i>`}</span>`,
       )}</span>`;
   }
 

@@ -18,3 +18,28 @@ export function memberState(member, leader, isUnavailable, isSilent) {
   if (leads && isUnavailable) return 'unavailable';
   return leads ? 'leading' : 'serving';
 }
+
+/** The states of members, with what the node knows beyond their views. */
+export class MemberStates {
+  /**
+   * @param {Set<number>} silent incarnations that miss heartbeats
+   * @param {Set<number | undefined>} unavailable incarnations of leaders that can't do their work
+   * @param {boolean} isChecked whether the page knows who misses heartbeats
+   */
+  constructor(silent, unavailable, isChecked) {
+    this.silent = silent;
+    this.unavailable = unavailable;
+    this.isChecked = isChecked;
+    /** Equal keys mean equal states. */
+    this.key = JSON.stringify([[...silent], [...unavailable], isChecked]);
+  }
+
+  /**
+   * @param {import('./cluster.js').Member} member
+   * @param {import('./cluster.js').Group} group
+   */
+  of(member, group) {
+    const state = memberState(member, group.leader, this.unavailable.has(member.incarnation), this.silent.has(member.incarnation));
+    return this.isChecked || !['serving', 'leading', 'standing by'].includes(state) ? state : 'unknown';
+  }
+}

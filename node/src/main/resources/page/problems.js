@@ -9,12 +9,13 @@ import { duration, moment } from './words.js';
 /**
  * @param {HTMLElement} element
  * @param {Problem[]} problems
+ * @param {string | null} gap what the list lacks, if anything
  * @param {number} now by the node's clock
  */
-export function showProblems(element, problems, now) {
+export function showProblems(element, problems, gap, now) {
   const item = (/** @type {Problem} */ problem) => {
     const since = Date.parse(problem.since);
     return html`<li title="since ${moment(since)}"><b data-alarming=${problem.severity === 'critical'}>${groupKey(problem)}, for ${duration(now - since)}:</b> ${problem.detail}</li>`;
   };
-  render(problems.map(item), element);
+  render(html`${problems.map(item)}${gap === null ? '' : html`<li>${gap}</li>`}`, element);
 }

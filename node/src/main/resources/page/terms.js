@@ -1,6 +1,6 @@
 /** Who has led each group. Only the groups that are on the screen are asked for. */
 
-import { get, groupPath } from './api.js';
+import { get, groupPath, whyUnknown } from './api.js';
 
 const MOST_GROUPS = 200;
 /** The shortest time between two requests for a group; after a failure, ten times as long. */
@@ -43,7 +43,7 @@ export class Terms {
     const view = group.leadView;
     known.notBefore = Infinity;
     try {
-      const answer = await get(`${groupPath(group)}/leaders`);
+      const answer = await get(`${groupPath(group)}/leaders?consistency=stale`);
       known.terms = answer.terms.map((/** @type {any} */ term) => ({
         memberId: term.memberId,
         token: term.token,
@@ -55,7 +55,7 @@ export class Terms {
       }));
       known.problem = null;
     } catch (problem) {
-      known.problem = `Unknown: ${/** @type {Error} */ (problem).message}`;
+      known.problem = whyUnknown(problem);
     }
     if (known.problem === null) known.view = view;
     known.notBefore = Date.now() + PAUSE_MILLIS * (known.problem === null ? 1 : 10);

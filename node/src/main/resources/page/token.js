@@ -4,14 +4,21 @@
  */
 
 const KEY = 'token';
-const FRAGMENT = '#token=';
 
-/** Takes the token out of the URL, so that it is in no history and no bookmark. */
+/**
+ * Takes the token out of the URL, so that it is in no history and no bookmark.
+ * @returns {boolean} whether there was one
+ */
 export function takeTokenFromUrl() {
-  if (location.hash.startsWith(FRAGMENT)) {
-    setToken(decodeURIComponent(location.hash.slice(FRAGMENT.length)));
-    history.replaceState(null, '', location.pathname + location.search);
-  }
+  const parts = location.hash.slice(1).split('&');
+  const isToken = (/** @type {string} */ part) => part.startsWith(`${KEY}=`);
+  const found = parts.find(isToken);
+  if (found === undefined) return false;
+  // unlike in a query, a plus sign stands for itself
+  setToken(new URLSearchParams(found.replaceAll('+', '%2B')).get(KEY) ?? '');
+  const rest = parts.filter((part) => !isToken(part)).join('&');
+  history.replaceState(null, '', `${location.pathname}${location.search}${rest && `#${rest}`}`);
+  return true;
 }
 
 /** @returns {string | null} */
@@ -22,4 +29,11 @@ export function token() {
 /** @param {string} text */
 export function setToken(text) {
   sessionStorage.setItem(KEY, text.trim());
+}
+
+/** Forgets the token, and everything that the page has read with it. */
+export function signOut() {
+  sessionStorage.clear();
+  history.replaceState(null, '', location.pathname + location.search);
+  location.reload();
 }

@@ -30,12 +30,21 @@ public final class UiCommand implements Callable<Integer> {
     @Option(names = "--no-browser", description = "Only print the URL.")
     private boolean printOnly;
 
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "The local port of a forwarded page (default: a free one).")
+    private int port;
+
     public UiCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
     public Integer call() throws InterruptedException {
+        if (port < 0 || port > 65_535) {
+            throw new CliFailure(ExitCode.USAGE, "--port must be from 1 to 65535, or 0 for a free one");
+        }
         ServerOptions.Target target = servers.target(invocation);
         // fail with the reason if no node answers; missing permissions are reported by the page
         var first =
@@ -44,13 +53,15 @@ public final class UiCommand implements Callable<Integer> {
             show(first.server() + "/");
             return ExitCode.OK;
         }
-        try (UiProxy relay = new UiProxy(target.connector(), target.servers())) {
+        try (UiProxy relay = new UiProxy(target.connector(), target.servers(), port)) {
             show(relay.url());
             invocation.printErr("Press Ctrl-C to stop.");
             relay.awaitEnd();
             return ExitCode.OK;
         } catch (IOException e) {
-            throw new CliFailure(ExitCode.ERROR, "this machine has no free port: " + e.getMessage());
+            throw new CliFailure(
+                    ExitCode.ERROR,
+                    "can't listen at " + (port == 0 ? "any port" : "--port " + port) + ": " + e.getMessage());
         }
     }
 

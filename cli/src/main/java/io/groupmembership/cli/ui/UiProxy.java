@@ -70,10 +70,11 @@ final class UiProxy implements AutoCloseable {
     private final String key = secret();
     private final String session = secret();
 
-    UiProxy(Connector connector, List<URI> servers) throws IOException {
+    /** @param portNumber 0 for a free one */
+    UiProxy(Connector connector, List<URI> servers, int portNumber) throws IOException {
         this.connector = connector;
         this.servers = List.copyOf(servers);
-        port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        port = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), portNumber), 0);
         port.setExecutor(threads);
         port.createContext("/", this::serve);
         port.start();

@@ -41,7 +41,8 @@ class UiProxyTest {
     private static UiProxy relay(String... servers) throws IOException {
         return new UiProxy(
                 new Connector(Optional.empty(), Optional.empty(), Optional.of(() -> "the-callers-own")),
-                List.of(servers).stream().map(URI::create).toList());
+                List.of(servers).stream().map(URI::create).toList(),
+                0);
     }
 
     private HttpResponse<String> get(String url, String... headers) throws IOException, InterruptedException {
