@@ -5,6 +5,7 @@ import io.groupmembership.cli.groups.ProblemReport;
 import io.groupmembership.cli.http.ApiClient;
 import io.groupmembership.cli.http.ApiPath;
 import io.groupmembership.cli.http.Parallel;
+import io.groupmembership.cli.namespaces.StreamUsage;
 import io.groupmembership.cli.server.ServerOptions;
 import io.groupmembership.cli.show.Plural;
 import io.groupmembership.cli.show.Table;
@@ -128,6 +129,7 @@ final class ClusterCheck {
                 .findFirst()
                 .ifPresent(limits -> findings.addAll(LimitsCheck.run(limits)));
         findings.addAll(NamespaceCheck.run(client));
+        findings.addAll(StreamsCheck.run(StreamUsage.ofNodes(target.connector(), answering)));
     }
 
     private String majorityAdvice() {

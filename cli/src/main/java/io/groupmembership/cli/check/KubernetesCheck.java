@@ -27,6 +27,9 @@ final class KubernetesCheck {
     private final Kubectl kubectl;
     private final List<Finding> findings = new ArrayList<>();
 
+    /** Whom each cluster serves, by NAMESPACE/NAME. */
+    private final Map<String, AllowedNamespacesSpec> allowed = new TreeMap<>();
+
     KubernetesCheck(Kubectl kubectl) {
         this.kubectl = kubectl;
     }
@@ -205,7 +208,7 @@ final class KubernetesCheck {
         checkWebhook();
         checkClusters();
         findings.addAll(new GroupCheck(kubectl).run(Instant.now()));
-        new PodCheck(kubectl, findings).run();
+        new PodCheck(kubectl, allowed, findings).run();
         findings.addAll(new ProductionCheck(kubectl).run());
     }
 
@@ -319,9 +322,12 @@ final class KubernetesCheck {
                     .orElse(new Cluster.Condition("Ready", "Unknown", "the operator has not processed it yet"));
             String what = "cluster " + name + ": " + ready.message();
             findings.add(ready.status().equals("True") ? Finding.ok(what) : Finding.failed(what, describe));
-            Optional.ofNullable(cluster.spec())
+            AllowedNamespacesSpec namespaces = Optional.ofNullable(cluster.spec())
                     .map(Cluster.Spec::allowedNamespaces)
-                    .flatMap(AllowedNamespacesSpec::served)
+                    .orElse(AllowedNamespacesSpec.SAME);
+            allowed.put(name, namespaces);
+            namespaces
+                    .served()
                     .ifPresent(served -> findings.add(Finding.ok("cluster " + name + " is shared with " + served)));
             conditions.stream()
                     .filter(condition -> condition.type().equals("LimitsApplied")

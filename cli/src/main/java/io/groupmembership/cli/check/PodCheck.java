@@ -23,10 +23,15 @@ final class PodCheck {
     private static final Set<String> SLOW_TO_RETRY = Set.of("replicaset", "statefulset", "daemonset");
 
     private final Kubectl kubectl;
+    private final Map<String, AllowedNamespacesSpec> allowed;
     private final List<Finding> findings;
 
-    /** @param findings the list to which the check adds its findings */
-    PodCheck(Kubectl kubectl, List<Finding> findings) {
+    /**
+     * @param allowed whom each cluster serves, by NAMESPACE/NAME
+     * @param findings the list to which the check adds its findings
+     */
+    PodCheck(Kubectl kubectl, Map<String, AllowedNamespacesSpec> allowed, List<Finding> findings) {
+        this.allowed = allowed;
         this.kubectl = kubectl;
         this.findings = findings;
     }
@@ -43,9 +48,16 @@ final class PodCheck {
      * @param waitsFor why its first waiting container waits; empty if none does
      * @param joins the group that its sidecar joins
      * @param isCurrent whether a webhook of 0.6.0 or later has injected its sidecar
+     * @param cluster its annotation of that name; empty once the pod has ended
      */
     private record Pod(
-            String name, boolean hasSidecar, String waitsFor, String label, String joins, boolean isCurrent) {
+            String name,
+            boolean hasSidecar,
+            String waitsFor,
+            String label,
+            String joins,
+            boolean isCurrent,
+            String cluster) {
         private static final String FORMAT = "jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}"
                 + "|{.spec.initContainers[*].name}|{.status.initContainerStatuses[*].state.waiting.reason}"
                 + " {.status.containerStatuses[*].state.waiting.reason}"
@@ -53,7 +65,7 @@ final class PodCheck {
                 + "|{.spec.initContainers[?(@.name==\"" + SIDECAR + "\")].env[?(@.name==\"GM_GROUP\")].value}"
                 + "|{.spec.initContainers[?(@.name==\"" + SIDECAR
                 + "\")].env[?(@.name==\"GROUPMEMBERSHIP_INJECTED\")].value}"
-                + "{\"\\n\"}{end}";
+                + "|{.metadata.annotations.groupmembership\\.io/cluster}|{.status.phase}{\"\\n\"}{end}";
 
         static Pod parse(String line) {
             String[] fields = line.split("[|]", -1);
@@ -63,7 +75,12 @@ final class PodCheck {
                     fields[2].strip().replaceFirst(" .*", ""),
                     fields[3],
                     fields[4],
-                    !fields[5].isEmpty());
+                    !fields[5].isEmpty(),
+                    List.of("Succeeded", "Failed").contains(fields[7]) ? "" : fields[6]);
+        }
+
+        String namespace() {
+            return name.substring(0, name.indexOf('/'));
         }
 
         String describe() {
@@ -106,7 +123,27 @@ final class PodCheck {
                     "the sidecar is of 0.5.0 or earlier in " + Plural.of(old.size(), "pod") + ": " + firstNames(old),
                     "create these pods again, for example with kubectl rollout restart"));
         }
+        allowed.forEach((cluster, namespaces) -> checkNamespaces(cluster, namespaces, pods));
         checkPodsWithoutSidecar(pods.stream().filter(pod -> !pod.hasSidecar()).toList());
+    }
+
+    /** The operator creates no Group in a namespace that the cluster does not allow, so no Group reports such a pod. */
+    private void checkNamespaces(String cluster, AllowedNamespacesSpec namespaces, List<Pod> pods) {
+        List<Pod> guests = pods.stream()
+                .filter(pod ->
+                        pod.hasSidecar() && pod.cluster().equals(cluster) && !cluster.startsWith(pod.namespace() + "/"))
+                .toList();
+        Set<String> served = guests.isEmpty() ? Set.of() : namespaces.find(kubectl);
+        List<String> refused = guests.stream()
+                .filter(pod -> !served.contains(pod.namespace()))
+                .map(Pod::name)
+                .toList();
+        if (!refused.isEmpty()) {
+            findings.add(Finding.failed(
+                    "cluster " + cluster + " does not allow the namespace of " + Plural.of(refused.size(), "pod") + ": "
+                            + firstNames(refused),
+                    "allow it again by spec.allowedNamespaces or the namespace's labels, or delete these pods"));
+        }
     }
 
     /**

@@ -6,8 +6,10 @@ import io.groupmembership.cli.show.Json;
 import io.groupmembership.cli.show.Table;
 import io.groupmembership.client.http.Request;
 import io.groupmembership.protocol.api.Keys;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,24 +33,30 @@ public final class KvListCommand extends KeyCommand {
     @Override
     public Integer call() {
         Request first = values ? list(prefix).query("values", "true") : list(prefix);
-        Keys answer = fetchPage(first);
-        List<Keys.Key> keys = new ArrayList<>(answer.keys());
-        while (answer.more() && !answer.keys().isEmpty()) {
-            answer = fetchPage(first.query("after", keys.getLast().key()));
-            keys.addAll(answer.keys());
-        }
+        Keys page = fetchPage(first);
+        Stream<Keys.Key> keys = Stream.iterate(page, Objects::nonNull, last -> fetchNext(first, last))
+                .flatMap(one -> one.keys().stream());
         if (output.isJson()) {
-            invocation.print(Json.pretty(new Keys(answer.namespace(), keys, false)));
-        } else if (values) {
-            Table table = new Table("KEY", "VERSION", "VALUE");
-            keys.forEach(key -> table.row(key.key(), key.version(), ValueText.of(key)));
-            table.print(invocation.out());
+            Json.print(invocation.out(), new AllKeys(page.namespace(), keys.iterator(), false));
         } else {
-            Table table = new Table("KEY", "VERSION", "BYTES");
-            keys.forEach(key -> table.row(key.key(), key.version(), key.bytes()));
-            table.print(invocation.out());
+            new Table("KEY", "VERSION", values ? "VALUE" : "BYTES")
+                    .print(
+                            invocation.out(),
+                            keys.map(key -> new Object[] {
+                                        key.key(), key.version(), values ? ValueText.of(key) : key.bytes()
+                                    })
+                                    .iterator());
         }
         return ExitCode.OK;
+    }
+
+    /** The same JSON as {@link Keys}, but it is written page by page. */
+    record AllKeys(String namespace, Iterator<Keys.Key> keys, boolean more) {}
+
+    private @Nullable Keys fetchNext(Request first, Keys last) {
+        return last.more() && !last.keys().isEmpty()
+                ? fetchPage(first.query("after", last.keys().getLast().key()))
+                : null;
     }
 
     private Keys fetchPage(Request request) {

@@ -26,13 +26,17 @@ public final class AmountText {
         return number + (unit == KI ? "Ki" : "Mi");
     }
 
-    static Table table() {
-        return new Table("NAMESPACE", "KEY BYTES", "GROUPS", "MEMBERS", "SHARDS", "HEARTBEATS");
+    static Table table(String... lastColumns) {
+        return new Table(Stream.concat(
+                        Stream.of("NAMESPACE", "KEY BYTES", "GROUPS", "MEMBERS", "SHARDS", "HEARTBEATS"),
+                        Stream.of(lastColumns))
+                .toArray(String[]::new));
     }
 
-    static void addRow(Table table, String name, Function<NamespaceLimit, String> cell) {
-        table.row(Stream.concat(
-                        Stream.of(name), Arrays.stream(NamespaceLimit.values()).map(cell))
+    static void addRow(Table table, String name, Function<NamespaceLimit, String> cell, String... lastCells) {
+        table.row(Stream.of(
+                        Stream.of(name), Arrays.stream(NamespaceLimit.values()).map(cell), Stream.of(lastCells))
+                .flatMap(Function.identity())
                 .toArray());
     }
 }

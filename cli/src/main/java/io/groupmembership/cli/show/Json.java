@@ -1,6 +1,7 @@
 package io.groupmembership.cli.show;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +9,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 
 /** Converts the records of the API to JSON and back. Ignores unknown fields, because nodes may be newer. */
 public final class Json {
@@ -51,6 +55,39 @@ public final class Json {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("no JSON for " + value.getClass(), e);
         }
+    }
+
+    /** Prints indented JSON while it is produced. If that fails, the JSON stays incomplete, so that no reader accepts it. */
+    public static void print(PrintStream out, Object value) {
+        try {
+            MAPPER.writerWithDefaultPrettyPrinter()
+                    .withoutFeatures(
+                            JsonGenerator.Feature.AUTO_CLOSE_TARGET, JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT)
+                    .writeValue(textWriter(out), value);
+        } catch (IOException e) {
+            throw e.getCause() instanceof CliFailure failure ? failure : new UncheckedIOException(e);
+        }
+        out.println();
+    }
+
+    /** Standard output escapes control characters only in text, and not in bytes. */
+    private static Writer textWriter(PrintStream out) {
+        return new Writer() {
+            @Override
+            public void write(char[] text, int offset, int length) {
+                out.print(new String(text, offset, length));
+            }
+
+            @Override
+            public void flush() {
+                out.flush();
+            }
+
+            @Override
+            public void close() {
+                flush();
+            }
+        };
     }
 
     /** Indents JSON, and keeps fields that this version does not know. */

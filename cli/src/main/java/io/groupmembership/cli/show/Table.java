@@ -2,17 +2,21 @@ package io.groupmembership.cli.show;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /** Left-aligned columns under a heading, three spaces apart, as kubectl prints them; the last column is not padded. */
 public final class Table {
     private static final int GAP = 3;
+    private static final int ROWS_AT_ONCE = 10_000;
 
     private final List<String[]> rows = new ArrayList<>();
     private final int columns;
+    private final int[] widths;
 
     public Table(String... headings) {
         columns = headings.length;
+        widths = new int[columns];
         rows.add(headings.clone());
     }
 
@@ -32,7 +36,6 @@ public final class Table {
 
     /** The lines, starting with the headings. */
     public List<String> lines() {
-        int[] widths = new int[columns];
         for (String[] row : rows) {
             for (int i = 0; i < columns; i++) {
                 widths[i] = Math.max(widths[i], row[i].length());
@@ -55,6 +58,17 @@ public final class Table {
 
     public void print(PrintStream out) {
         lines().forEach(out::println);
+    }
+
+    /** Prints any number of rows with little memory. After the first {@value #ROWS_AT_ONCE}, columns may get wider. */
+    public void print(PrintStream out, Iterator<Object[]> moreRows) {
+        do {
+            while (rows.size() < ROWS_AT_ONCE && moreRows.hasNext()) {
+                row(moreRows.next());
+            }
+            print(out);
+            rows.clear();
+        } while (moreRows.hasNext());
     }
 
     /** Replaces control characters, which must not reach the terminal: metadata comes from members. */

@@ -10,6 +10,7 @@ import io.groupmembership.protocol.api.Groups;
 import io.groupmembership.protocol.api.Namespaces;
 import io.groupmembership.protocol.api.Nodes;
 import io.groupmembership.protocol.api.RaftState;
+import io.groupmembership.protocol.api.Streams;
 import io.groupmembership.protocol.cluster.NodePorts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -73,6 +74,7 @@ final class AddressCheckTest {
                 case "/v1/raft" -> state;
                 case "/v1/nodes" -> new Nodes("node-1", 1, REPORTED.subList(0, 1), 9);
                 case "/v1/namespaces" -> new Namespaces(List.of(), null);
+                case "/v1/streams" -> new Streams("node-1", 0, List.of());
                 default -> new Groups(List.of());
             };
             CannedServer.send(

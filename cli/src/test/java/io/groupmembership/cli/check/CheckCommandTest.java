@@ -27,7 +27,10 @@ final class CheckCommandTest {
         // as for a caller who may not list namespaces
         return new CannedServer(exchange -> CannedServer.send(
                 exchange,
-                exchange.getRequestURI().getPath().equals("/v1/namespaces") ? 404 : 200,
+                List.of("/v1/namespaces", "/v1/streams")
+                                .contains(exchange.getRequestURI().getPath())
+                        ? 404
+                        : 200,
                 "application/json",
                 exchange.getRequestURI().getPath().endsWith("groups")
                         ? GROUPS
@@ -66,7 +69,7 @@ final class CheckCommandTest {
     void aLimitThatIsNearlyReachedIsAWarning() {
         // the fields of all answers that the check reads
         String answer = """
-                {"leader":"node-1","term":3,"nodes":[],"groups":[],\
+                {"nodeId":"node-1","leader":"node-1","term":3,"nodes":[],"groups":[],\
                 "namespaces":[{"namespace":"shop","used":{"groups":3,"members":1},"limits":{"groups":4,"members":4}}],\
                 "limits":[\
                 {"name":"memory","used":429496730,"max":536870912},{"name":"store","used":74,"max":100},\
@@ -93,7 +96,7 @@ final class CheckCommandTest {
         "reason":"LeaderStalled","detail":"the leader a runs nothing","since":"%s"}]}\
         """.formatted(Instant.now().minus(Duration.ofHours(3)));
         String others = """
-        {"leader":"a","nodes":[],"groups":[],"namespaces":[],"memberIds":[],\
+        {"nodeId":"node-1","leader":"a","nodes":[],"groups":[],"namespaces":[],"memberIds":[],\
         "members":[{"memberId":"a","address":"h:1","monitor":"node-1"}]}\
         """;
         try (CannedServer server = new CannedServer(exchange -> CannedServer.send(

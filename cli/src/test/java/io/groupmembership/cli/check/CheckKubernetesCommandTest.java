@@ -77,7 +77,7 @@ final class CheckKubernetesCommandTest {
         answer("get-groupmembershipclusters", cluster("True", "3 of 3 nodes are ready"));
         answer(
                 "get-pods",
-                "shop/web-0|groupmembership||web|web|true\nshop/web-1|istio-proxy groupmembership||web|web|true\n");
+                "shop/web-0|groupmembership||web|web|true|demo|Running\nshop/web-1|istio-proxy groupmembership||web|web|true|demo|Running\n");
         answer("get-events", "ReplicaSet|shop/web|exceeded quota\n");
         answer("get-groups.groupmembership.io", group("Empty", "NoPods", LONG_AGO));
         answer("get-validatingadmissionpolicybindings", "b/groupmembership-operator\nb/groupmembership-sharing\n");
@@ -169,7 +169,9 @@ final class CheckKubernetesCommandTest {
     @Test
     void anOldSidecarFailsTheCheck() throws IOException {
         givenAHealthyInstallation();
-        answer("get-pods", "shop/web-0|groupmembership||web|web|true\nshop/web-1|groupmembership||web|web|\n");
+        answer(
+                "get-pods",
+                "shop/web-0|groupmembership||web|web|true|demo|Running\nshop/web-1|groupmembership||web|web||demo|Running\n");
 
         assertThat(check().out()).contains("failed   the sidecar is of 0.5.0 or earlier in 1 pod: shop/web-1");
     }
@@ -197,6 +199,25 @@ final class CheckKubernetesCommandTest {
     }
 
     @Test
+    void aPodOfANamespaceThatIsNotAllowedFailsTheCheckWithoutAGroup() throws IOException {
+        givenAHealthyInstallation();
+        answer("get-groupmembershipclusters", cluster("True", "ready").replace("\"status\":{", """
+                "spec":{"allowedNamespaces":{"from":"Selector","selector":{"matchLabels":{"trusted":"yes"}}}},"status":{"""));
+        answer("get-namespaces", "team-a");
+        answer("get-pods", """
+                team-a/job-1|groupmembership||job|job|true|shop/demo|Running
+                team-b/job-2|groupmembership||job|job|true|shop/demo|Running
+                team-b/job-3|groupmembership||job|job|true|shop/demo|Succeeded
+                """);
+
+        GmRun run = check();
+
+        assertThat(run.out())
+                .contains("failed   cluster shop/demo does not allow the namespace of 1 pod: team-b/job-2\n");
+        assertThat(run.exitCode()).isEqualTo(ExitCode.ERROR);
+    }
+
+    @Test
     void eachProblemIsReportedWithItsFix() throws IOException {
         version("28+");
         answer("get-crd", "there");
@@ -205,10 +226,10 @@ final class CheckKubernetesCommandTest {
         answer("get-mutatingwebhookconfiguration", "groupmembership ");
         answer("get-groupmembershipclusters", cluster("False", "exceeded quota"));
         answer("get-pods", """
-                shop/web-0|groupmembership|ImagePullBackOff|web|web|true
-                shop/web-1|||web||
-                shop/web-2|other||web||
-                shop/web-3|groupmembership||other|web|true
+                shop/web-0|groupmembership|ImagePullBackOff|web|web|true|demo|Running
+                shop/web-1|||web|||demo|Running
+                shop/web-2|other||web|||demo|Running
+                shop/web-3|groupmembership||other|web|true|demo|Running
                 """);
         answer("get-events.v1.", """
                 shop/web-1|NotInjected|its port is closed

@@ -48,4 +48,26 @@ class NamespaceCommandsTest {
             assertThat(run.err()).contains("shop still has 2 members");
         }
     }
+
+    @Test
+    void aNamespaceWithoutDataIsListedIfItHoldsStreams() {
+        String stored = """
+                {"namespaces":[{"namespace":"shop","used":{"members":2},"limits":{}}]}""";
+        String streams = """
+                {"nodeId":"node-1","percentUsed":9,"namespaces":[{"namespace":"leaky","streams":600},{"namespace":"","streams":1}]}""";
+        try (CannedServer server = new CannedServer(exchange -> CannedServer.send(
+                exchange,
+                200,
+                "application/json",
+                exchange.getRequestURI().getPath().equals("/v1/streams") ? streams : stored))) {
+            assertThat(GmRun.of(server.url(), "namespaces")
+                            .out()
+                            .replaceAll(" +", " ")
+                            .lines())
+                    .containsExactly(
+                            "NAMESPACE KEY BYTES GROUPS MEMBERS SHARDS HEARTBEATS STREAMS",
+                            "leaky 0 0 0 0 0 600",
+                            "shop 0 0 2 0 0 0");
+        }
+    }
 }
