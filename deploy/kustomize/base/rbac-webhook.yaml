@@ -1,4 +1,4 @@
-# The rights of the webhook: it reads clusters, groups, pods, Services and namespaces, and writes only Leases in its own namespace.
+# The rights of the webhook: it reads clusters, groups, pods, Services, LimitRanges and namespaces, and writes only Leases in its own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -14,6 +14,10 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get]
+  # The sidecar's resources must fit them.
+  - apiGroups: [""]
+    resources: [limitranges]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

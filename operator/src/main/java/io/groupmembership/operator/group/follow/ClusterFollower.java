@@ -7,6 +7,8 @@ import io.groupmembership.client.http.Request;
 import io.groupmembership.client.http.Transport;
 import io.groupmembership.operator.node.AnyNodeClient;
 import io.groupmembership.protocol.Limits;
+import io.groupmembership.protocol.Release;
+import io.groupmembership.protocol.api.Streams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -69,7 +71,10 @@ public final class ClusterFollower implements AutoCloseable {
     public ClusterFollower(String cluster, Supplier<List<URI>> nodes, HttpClient http, Listener listener) {
         this.cluster = cluster;
         this.transport = AnyNodeClient.transport(http);
-        this.stream = new NodeStream(this::open, nodes, Request.get("/v1/watch"));
+        this.stream = new NodeStream(
+                this::open,
+                nodes,
+                Request.get("/v1/watch").header("User-Agent", Streams.OPERATOR_AGENT + Release.VERSION));
         this.listener = listener;
         this.thread = Thread.ofVirtual().name("gm-follow-" + cluster).unstarted(this::run);
     }

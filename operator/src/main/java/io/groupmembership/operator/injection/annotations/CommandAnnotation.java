@@ -39,7 +39,9 @@ public final class CommandAnnotation {
      */
     public static List<String> words(JsonNode list) {
         return list.isArray()
-                        && list.valueStream().allMatch(JsonNode::isTextual)
+                        && list.valueStream()
+                                .allMatch(word ->
+                                        word.isTextual() && !word.asText().contains("\0"))
                         && !list.path(0).asText().isEmpty()
                 ? list.valueStream()
                         .map(word -> word.asText().replace("$", "$$"))

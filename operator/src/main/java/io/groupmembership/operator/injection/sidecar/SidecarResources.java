@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 public final class SidecarResources {
     public static final String MIN_CPU = "100m";
-    private static final String MIN_MEMORY = "96Mi";
+    static final String MIN_MEMORY = "96Mi";
 
     private static final long SHORT_MILLIS = 1_000;
     private static final String SHORT_CPU_REQUEST = "50m";

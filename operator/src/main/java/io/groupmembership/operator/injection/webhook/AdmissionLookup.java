@@ -1,5 +1,6 @@
 package io.groupmembership.operator.injection.webhook;
 
+import io.fabric8.kubernetes.api.model.LimitRange;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.crds.GroupSpec;
 import io.groupmembership.operator.injection.placement.ClusterBinding;
@@ -19,12 +20,14 @@ public interface AdmissionLookup {
          * @param clusters the clusters of all namespaces
          * @param groups finds a group in the namespace
          * @param addresses reads the address of a cluster's Service
+         * @param limitRanges those of the namespace
          */
         record Known(
                 PodNamespace namespace,
                 List<GroupMembershipCluster> clusters,
                 Function<String, KnownGroup> groups,
-                Function<ClusterKey, Optional<String>> addresses)
+                Function<ClusterKey, Optional<String>> addresses,
+                List<LimitRange> limitRanges)
                 implements Result {
             public Known {
                 clusters = List.copyOf(clusters);

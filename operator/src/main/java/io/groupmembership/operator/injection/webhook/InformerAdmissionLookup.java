@@ -1,10 +1,12 @@
 package io.groupmembership.operator.injection.webhook;
 
+import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.fabric8.kubernetes.client.informers.cache.Cache;
 import io.groupmembership.crds.Group;
 import io.groupmembership.crds.GroupMembershipCluster;
 import io.groupmembership.operator.informer.SlimInformer;
@@ -31,6 +33,9 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
     private final SharedIndexInformer<Namespace> namespaces;
     private final SlimInformer<Group, GroupInfo> groups;
     private final PlacementLeases placements;
+
+    /** No pod waits for these. Without them, Kubernetes refuses only the pods whose sidecar does not fit. */
+    private final List<SharedIndexInformer<LimitRange>> limitRanges;
 
     private record GroupInfo(String namespace, String name, String resourceVersion, KnownGroup known)
             implements SlimInformer.Info {
@@ -59,6 +64,10 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
                                 .exceptionHandler(
                                         (started, failure) -> logAndRetry("GroupMembershipClusters", failure)))
                         .toList();
+        this.limitRanges = watched.select(client.limitRanges(), all -> all).values().stream()
+                .map(objects -> objects.runnableInformer(0)
+                        .exceptionHandler((started, failure) -> logAndRetry("LimitRanges", failure)))
+                .toList();
         this.namespaces = client.namespaces()
                 .runnableInformer(0)
                 .exceptionHandler((started, failure) -> logAndRetry("Namespaces", failure));
@@ -69,6 +78,7 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
     /** Starts to list and watch, and returns at once. Retries failed lists. */
     public void start() {
         clusters.forEach(SharedIndexInformer::start);
+        limitRanges.forEach(SharedIndexInformer::start);
         namespaces.start();
         groups.start();
     }
@@ -88,7 +98,11 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
                         group -> groups.get(namespace, group)
                                 .map(GroupInfo::known)
                                 .orElse(KnownGroup.WITHOUT_OBJECT),
-                        this::address))
+                        this::address,
+                        limitRanges.stream()
+                                .flatMap(informer ->
+                                        informer.getIndexer().byIndex(Cache.NAMESPACE_INDEX, namespace).stream())
+                                .toList()))
                 .orElseGet(() -> new Result.Unknown("can't read namespace " + namespace));
     }
 
@@ -111,6 +125,7 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
     @Override
     public void close() {
         clusters.forEach(SharedIndexInformer::close);
+        limitRanges.forEach(SharedIndexInformer::close);
         namespaces.close();
         groups.close();
     }

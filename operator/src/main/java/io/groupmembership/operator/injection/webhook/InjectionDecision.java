@@ -19,6 +19,7 @@ import io.groupmembership.operator.injection.placement.ClusterChoice;
 import io.groupmembership.operator.injection.placement.PodNamespace;
 import io.groupmembership.operator.injection.sidecar.InjectionPlan;
 import io.groupmembership.operator.injection.sidecar.IstioProxy;
+import io.groupmembership.operator.injection.sidecar.LimitRangeFit;
 import io.groupmembership.operator.injection.sidecar.MemberOptions;
 import io.groupmembership.operator.injection.sidecar.MeshAnnotations;
 import io.groupmembership.operator.injection.sidecar.PodReadiness;
@@ -161,7 +162,8 @@ public sealed interface InjectionDecision {
         }
         Optional<String> stopTimeWarning = options.whileLeader()
                 .flatMap(run -> run.stopTimeWarning(cluster.getSpec().heartbeatOrDefault()));
-        ResourceRequirements resources = SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat);
+        ResourceRequirements resources = LimitRangeFit.of(
+                SidecarResources.of(template.resourcesOrDefault(), pod, heartbeat), known.limitRanges());
         return new InjectionPlan(
                 group,
                 key,

@@ -17,7 +17,8 @@ final class SelfTestLookup implements AdmissionLookup {
                 new PodNamespace(namespace, Map.of(), Map.of()),
                 List.of(GroupMembershipCluster.of(namespace, "self-test", GroupMembershipClusterSpec.EMPTY)),
                 _ -> KnownGroup.WITHOUT_OBJECT,
-                _ -> Optional.empty());
+                _ -> Optional.empty(),
+                List.of());
     }
 
     @Override

@@ -15,7 +15,8 @@ class InMemoryAdmissionLookup implements AdmissionLookup {
     private volatile Result reading = new Result.Unknown("nothing was told yet");
 
     void knows(PodNamespace namespace, List<GroupMembershipCluster> clusters) {
-        reading = new Result.Known(namespace, clusters, _ -> KnownGroup.WITHOUT_OBJECT, _ -> Optional.empty());
+        reading =
+                new Result.Known(namespace, clusters, _ -> KnownGroup.WITHOUT_OBJECT, _ -> Optional.empty(), List.of());
     }
 
     void knowsNothing(String reason) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.groupmembership.crds.GroupMembershipCluster;
@@ -68,15 +69,17 @@ public record InjectionCase(String name, Path directory) {
         return clusters;
     }
 
-    /** With the spec in group-spec.yaml, if there is one. */
+    /** With group-spec.yaml and limit-range.yaml, if they exist. */
     AdmissionLookup.Result.Known known() throws IOException {
         Path file = directory.resolve("group-spec.yaml");
         GroupSpec spec = Files.exists(file) ? YAML.readValue(file.toFile(), GroupSpec.class) : GroupSpec.EMPTY;
+        Path range = directory.resolve("limit-range.yaml");
         return new AdmissionLookup.Result.Known(
                 namespace(),
                 clusters(),
                 _ -> new AdmissionLookup.KnownGroup(spec, ClusterBinding.NONE),
-                _ -> Optional.of("10.43.0.7"));
+                _ -> Optional.of("10.43.0.7"),
+                Files.exists(range) ? List.of(YAML.readValue(range.toFile(), LimitRange.class)) : List.of());
     }
 
     /** The clusters of the group's other pods: the lines of clusters-of-pods.txt, if there is one. */

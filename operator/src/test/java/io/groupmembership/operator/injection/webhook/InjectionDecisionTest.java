@@ -124,7 +124,8 @@ class InjectionDecisionTest {
                 InjectionCase.named("the-only-cluster-that-allows-the-namespace-needs-no-annotation")
                         .clusters(),
                 one.known().groups(),
-                one.known().addresses());
+                one.known().addresses(),
+                List.of());
 
         assertThat(InjectionDecision.of(
                         one.pod(), known, Set.of(), new InjectionSettings(new DefaultImage("sidecar"), true)))
