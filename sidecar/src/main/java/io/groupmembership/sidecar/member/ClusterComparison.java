@@ -24,7 +24,14 @@ import java.util.stream.Collectors;
 final class ClusterComparison {
     private static final Duration TIMEOUT = Duration.ofMillis(950);
 
+    /** The limit for the first answer. It includes the agent's own first TLS handshake, which is slow on a busy machine. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(5);
+
+    /** After the first answer, the other servers get this many times as long as that one took. */
+    private static final int PATIENCE = 3;
+
     private final NodeList nodes;
+    private boolean isWarm;
     private boolean isSettled;
 
     ClusterComparison(NodeList nodes) {
@@ -43,7 +50,12 @@ final class ClusterComparison {
             return Optional.empty();
         }
         List<ServerUrl> servers = nodes.currentFirst();
-        Map<ServerUrl, Optional<String>> ready = askAll(servers);
+        Map<ServerUrl, Optional<String>> ready = askAll(servers, isWarm ? TIMEOUT : FIRST_TIMEOUT);
+        if (ready.isEmpty() && !isWarm) {
+            // the join is about to be quicker than the first question was, so it must not be the first to get an answer
+            ready = askAll(servers, TIMEOUT);
+        }
+        isWarm = true;
         Map<String, ServerUrl> byCluster = new LinkedHashMap<>();
         for (ServerUrl server : servers) {
             ready.getOrDefault(server, Optional.empty()).ifPresent(hash -> byCluster.putIfAbsent(hash, server));
@@ -60,27 +72,41 @@ final class ClusterComparison {
         return Optional.empty();
     }
 
-    /** Returns the servers that are ready, each with the hash of its cluster if it sends one. */
-    private Map<ServerUrl, Optional<String>> askAll(List<ServerUrl> servers) throws InterruptedException {
+    /**
+     * Returns the servers that are ready, each with the hash of its cluster if it sends one. The first answer shows how
+     * fast this agent is, and so how long the others may take.
+     */
+    private Map<ServerUrl, Optional<String>> askAll(List<ServerUrl> servers, Duration firstTimeout)
+            throws InterruptedException {
         Map<ServerUrl, Optional<String>> ready = new ConcurrentHashMap<>();
         CountDownLatch pending = new CountDownLatch(servers.size());
+        CountDownLatch answeredOrOver = new CountDownLatch(1);
+        long begunNanos = System.nanoTime();
         List<HttpCall> calls = servers.stream().map(nodes::call).toList();
         for (HttpCall call : calls) {
             Thread.ofPlatform().name("compare-clusters").daemon().start(() -> {
                 try (call) {
-                    call.send(NodeRequest.get("/q/health/ready"), TIMEOUT, TIMEOUT);
+                    call.send(NodeRequest.get("/q/health/ready"), TIMEOUT, firstTimeout.multipliedBy(PATIENCE));
                     call.skipBody();
                     if (call.status() == 200) {
                         ready.put(call.node(), call.header(ClusterHeader.HASH));
                     }
+                    answeredOrOver.countDown();
                 } catch (IOException e) {
                     // the join reports a server that fails
                 } finally {
                     pending.countDown();
+                    if (pending.getCount() == 0) {
+                        answeredOrOver.countDown();
+                    }
                 }
             });
         }
-        boolean _ = pending.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        if (answeredOrOver.await(firstTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            long tookNanos = System.nanoTime() - begunNanos;
+            boolean _ =
+                    pending.await(Math.max(TIMEOUT.toNanos(), PATIENCE * tookNanos) - tookNanos, TimeUnit.NANOSECONDS);
+        }
         calls.forEach(Closeables::closeQuietly);
         return Map.copyOf(ready);
     }

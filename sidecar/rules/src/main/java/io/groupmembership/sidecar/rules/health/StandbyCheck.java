@@ -25,6 +25,7 @@ public class StandbyCheck extends AgentContextSupport implements ScheduledCheck 
     /** The result of the last check since the last run; empty if there is none. */
     private Optional<Boolean> passed = Optional.empty();
 
+    private Optional<String> lastFailure = Optional.empty();
     private boolean isWorking;
     private long begunNanos;
 
@@ -88,11 +89,15 @@ public class StandbyCheck extends AgentContextSupport implements ScheduledCheck 
     public void onResult(Optional<String> failure) {
         slot.release();
         slot.delayNext(settings.standbyCheck().orElseThrow().interval().minus(timer.since(begunNanos)));
-        if (!passed.equals(Optional.of(failure.isEmpty()))) {
-            passed = Optional.of(failure.isEmpty());
+        boolean hasChanged = !passed.equals(Optional.of(failure.isEmpty()));
+        if (hasChanged || !failure.equals(lastFailure)) {
+            lastFailure = failure;
             member.print(
                     failure.isEmpty() ? "fit" : "unfit",
                     failure.map(reason -> ": " + reason).orElse(""));
+        }
+        if (hasChanged) {
+            passed = Optional.of(failure.isEmpty());
             member.setUnfit(failure.isPresent());
         }
         if (failure.isEmpty() && checkedToken != 0 && checkedToken == chosenToken()) {
