@@ -104,4 +104,8 @@ public final class WatchStream implements StartedResources.Part {
         List<Event> last = events.subList(Math.max(0, events.size() - 3), events.size());
         return "watch: " + events.size() + " events, the last of them " + last;
     }
+
+    public boolean hasEnded() {
+        return ended;
+    }
 }

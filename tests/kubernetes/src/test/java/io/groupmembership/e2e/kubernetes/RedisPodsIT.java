@@ -240,7 +240,9 @@ class RedisPodsIT {
         losesNothing("without a token, the replica restarts and the primary's Redis is killed", () -> {
             namespace.await("the primary refuses syncs", () -> answers("acl setuser default -psync -sync", "OK"));
             namespace.kill(pod(1), "redis");
-            namespace.await("the replica is unfit", () -> namespace.endpoints("redis-replicas").isEmpty());
+            namespace.await(
+                    "the replica is unfit",
+                    () -> namespace.endpoints("redis-replicas").isEmpty());
             changingTheLeader(() -> namespace.kill(pod(0), "redis"));
         });
         assertThat(primary()).isZero();

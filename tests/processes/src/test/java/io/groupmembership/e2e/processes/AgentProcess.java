@@ -189,9 +189,10 @@ public final class AgentProcess implements StartedResources.Part {
     }
 
     /** The first word of each line of output, except for those about the lead, and about a stream that was slow. */
-    List<String> states() throws IOException {
+    List<String> states(String... expectedWarnings) throws IOException {
         return Files.readAllLines(output.file()).stream()
                 .filter(line -> !line.contains("the event stream is behind"))
+                .filter(line -> Stream.of(expectedWarnings).noneMatch(line::contains))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .filter(word -> !word.endsWith("leading"))
                 .toList();

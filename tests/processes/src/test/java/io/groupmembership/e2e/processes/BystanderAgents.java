@@ -1,13 +1,17 @@
 package io.groupmembership.e2e.processes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.e2e.client.Nodes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Agents with {@code --while-leader} that have nothing to do with the load: four lone leaders, and a pair. */
@@ -64,6 +68,26 @@ final class BystanderAgents {
         await("an agent that announces token " + token)
                 .until(() -> agents.get(0).hasAnnounced(token) || agents.get(1).hasAnnounced(token));
         return agents.getFirst().hasAnnounced(token) ? "m1" : "m0";
+    }
+
+    /** Sends the body of a request to move the pair's lead. */
+    interface LeadMover {
+        boolean isAccepted(byte[] body) throws InterruptedException;
+    }
+
+    /** Moves the lead of the pair. Returns the seconds until the other command runs, at most the timeout. */
+    double handOver(LeadMover mover, Duration timeout) throws IOException, InterruptedException {
+        byte[] body = ("{\"memberId\":\"" + standby() + "\"}").getBytes(StandardCharsets.UTF_8);
+        Optional<ProcessHandle> before = pair.currentWriter();
+        Instant begun = Instant.now();
+        boolean accepted = false;
+        while (OverloadRig.secondsSince(begun) < timeout.toSeconds()
+                && pair.currentWriter().or(() -> before).equals(before)) {
+            accepted = accepted || mover.isAccepted(body);
+            Thread.sleep(accepted ? 20 : 200);
+        }
+        assertThat(pair.crowdedRuns()).as("runs that began beside another").isEmpty();
+        return OverloadRig.secondsSince(begun);
     }
 
     Journal pair() {

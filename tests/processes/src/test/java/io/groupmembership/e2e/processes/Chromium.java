@@ -1,5 +1,7 @@
 package io.groupmembership.e2e.processes;
 
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +126,58 @@ public final class Chromium implements StartedResources.Part {
             throw new AssertionError(expression + ": " + answer.get("exceptionDetails"));
         }
         return answer.path("result").path("value").asText();
+    }
+
+    /** Waits until the first element with this selector has this text. */
+    void shows(String selector, String text) {
+        await(text + " in " + selector)
+                .atMost(ProcessCluster.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> text(selector), shown -> shown.contains(text));
+    }
+
+    String text(String selector) throws Exception {
+        return evaluate("document.querySelector('" + selector + "')?.textContent ?? ''");
+    }
+
+    /** Clicks the first element with this selector that has this text, once there is one. */
+    void click(String selector, String text) {
+        String find = "[...document.querySelectorAll('" + selector + "')].find((one) => one.textContent.includes('"
+                + text + "'))";
+        await(text + " in " + selector)
+                .atMost(ProcessCluster.TIMEOUT)
+                .until(() -> evaluate("((one) => { one?.click(); return one !== undefined; })(" + find + ")")
+                        .equals("true"));
+    }
+
+    /** Replaces the value of an input or a select, as a user would. */
+    void enter(String selector, String value) throws Exception {
+        evaluate("((input) => { input.value = " + JSON.writeValueAsString(value)
+                + "; input.dispatchEvent(new Event('input', { bubbles: true })); })(document.querySelector('" + selector
+                + "'))");
+    }
+
+    /** Makes later requests for these URLs fail. */
+    void block(String pattern) throws Exception {
+        call("Network.enable", Map.of());
+        call("Network.setBlockedURLs", Map.of("urls", List.of(pattern)));
+    }
+
+    void resize(int width, int height) throws Exception {
+        call(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** Saves a picture of the window in {@code target/screenshots}, for a person to look at. */
+    void screenshot(String name) throws Exception {
+        Path directory = Files.createDirectories(BuildHome.PATH.resolve("tests/processes/target/screenshots"));
+        Files.write(
+                directory.resolve(name + ".png"),
+                Base64.getDecoder()
+                        .decode(call("Page.captureScreenshot", Map.of())
+                                .path("data")
+                                .asText()));
     }
 
     /** What the page's scripts threw, what its policy forbade, and what could not be loaded. */

@@ -26,12 +26,17 @@ record CpuQuota(Path directory) {
     /** The weight is high, so that the process gets its share beside the load that runs on the same machine. */
     private static CpuQuota of(long pid, int millicores) throws IOException {
         Path directory = Files.createDirectory((VERSION_2 ? ROOT : ROOT.resolve("cpu")).resolve("gm-test-" + pid));
+        CpuQuota quota = new CpuQuota(directory);
+        quota.set(millicores);
+        Files.writeString(directory.resolve(VERSION_2 ? "cpu.weight" : "cpu.shares"), VERSION_2 ? "1000" : "10240");
+        Files.writeString(directory.resolve("cgroup.procs"), String.valueOf(pid));
+        return quota;
+    }
+
+    void set(int millicores) throws IOException {
         // microseconds in each period of 100 ms
         Files.writeString(
                 directory.resolve(VERSION_2 ? "cpu.max" : "cpu.cfs_quota_us"), String.valueOf(100 * millicores));
-        Files.writeString(directory.resolve(VERSION_2 ? "cpu.weight" : "cpu.shares"), VERSION_2 ? "1000" : "10240");
-        Files.writeString(directory.resolve("cgroup.procs"), String.valueOf(pid));
-        return new CpuQuota(directory);
     }
 
     /** Call this after the process was killed. */

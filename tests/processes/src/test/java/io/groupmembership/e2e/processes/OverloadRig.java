@@ -1,6 +1,5 @@
 package io.groupmembership.e2e.processes;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.cli.local.LocalCluster;
@@ -15,7 +14,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,19 +172,7 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
 
     /** Moves the lead of the pair. Returns the seconds until the other command runs, at most {@link #TIMEOUT}. */
     double handOver() throws IOException, InterruptedException {
-        byte[] body = ("{\"memberId\":\"" + bystanders.standby() + "\"}").getBytes(StandardCharsets.UTF_8);
-        Optional<ProcessHandle> before = bystanders.pair().currentWriter();
-        Instant begun = Instant.now();
-        boolean accepted = false;
-        while (secondsSince(begun) < TIMEOUT.toSeconds()
-                && bystanders.pair().currentWriter().or(() -> before).equals(before)) {
-            accepted = accepted || send(0, "POST", "groups/pair/leaders", body);
-            Thread.sleep(accepted ? 20 : 200);
-        }
-        assertThat(bystanders.pair().crowdedRuns())
-                .as("runs that began beside another")
-                .isEmpty();
-        return secondsSince(begun);
+        return bystanders.handOver(body -> send(0, "POST", "groups/pair/leaders", body), TIMEOUT);
     }
 
     void kill(int node) {

@@ -51,23 +51,23 @@ class PageIT {
             page.open(cluster.url("node-1"));
 
             // then
-            shows(page, "#decides", "The cluster is working");
-            shows(page, "#changes .row", "worker-1 joined");
-            shows(page, "#groups", "archive");
-            shows(page, "#groups .row", "payments 0/8 shards");
-            shows(page, "#groups .note", "with waiting shards");
-            shows(page, "#problems", "nobody owns 8 of 8 shards");
-            shows(page, "#members .list", MARKUP);
+            page.shows("#decides", "The cluster is working");
+            page.shows("#changes .row", "worker-1 joined");
+            page.shows("#groups", "archive");
+            page.shows("#groups .row", "payments 0/8 shards");
+            page.shows("#groups .note", "with waiting shards");
+            page.shows("#problems", "nobody owns 8 of 8 shards");
+            page.shows("#members .list", MARKUP);
             assertThat(page.evaluate("document.images.length")).isEqualTo("0");
 
             // when
             agent.kill();
 
             // then
-            shows(page, "#changes .row", "worker-1 crashed");
+            page.shows("#changes .row", "worker-1 crashed");
             page.evaluate("document.querySelector('#changes .row').click()");
-            shows(page, "#evidence dl", "crashed");
-            shows(page, "#evidence table", "no answer");
+            page.shows("#evidence dl", "crashed");
+            page.shows("#evidence table", "no answer");
             assertThat(page.errors()).isEmpty();
             page.end();
         }
@@ -80,12 +80,12 @@ class PageIT {
         new Group(cluster, "only-a-policy").withPolicy(Group.SLOW_HEARTBEATS);
         Chromium page = Chromium.start(directory);
         page.open(node.base());
-        shows(page, "#decides", "The cluster is working");
+        page.shows("#decides", "The cluster is working");
         for (String name : List.of("deleted", "emptied")) {
             Group group = new Group(cluster, name).withPolicy(Group.SLOW_HEARTBEATS);
             group.join(node, "m", "127.0.0.1:9", "tcp");
             assertThat(node.delete(group.member("m")).status()).isEqualTo(200);
-            shows(page, "#groups", name);
+            page.shows("#groups", name);
         }
 
         // when
@@ -110,35 +110,27 @@ class PageIT {
         page.open(node.base());
         assertThat(node.post(group.member("tired"), Map.of("drained", true)).status())
                 .isEqualTo(200);
-        shows(page, "#changes", "tired was drained; nobody leads");
-        shows(page, "#members .list", "drained");
+        page.shows("#changes", "tired was drained; nobody leads");
+        page.shows("#members .list", "drained");
 
         // when; the members of other tests may be removed meanwhile, so it need not be the first row
         page.evaluate("[...document.querySelectorAll('#changes .row')]"
                 + ".find((row) => row.textContent.includes('tired was drained')).click()");
 
         // then
-        shows(page, "#evidence dl", "drained");
+        page.shows("#evidence dl", "drained");
 
         // when
-        page.evaluate("document.querySelector('#evidence').close()");
+        page.click("#evidence .close", "Close");
         page.evaluate("[...document.querySelectorAll('#groups .row')]"
                 + ".find((row) => row.textContent.includes('draining')).click()");
-        shows(page, "#leaders .term", "tired was drained");
+        page.shows("#leaders .term", "tired was drained");
         page.evaluate("document.querySelector('#leaders .row').click()");
 
         // then
-        shows(page, "#terms table", "was drained");
+        page.shows("#terms table", "was drained");
         assertThat(page.errors()).isEmpty();
         assertThat(node.delete(group.member("tired")).status()).isEqualTo(200);
         page.end();
-    }
-
-    private static void shows(Chromium page, String selector, String text) {
-        await(text + " in " + selector)
-                .atMost(ProcessCluster.TIMEOUT)
-                .until(
-                        () -> page.evaluate("document.querySelector('" + selector + "')?.textContent ?? ''"),
-                        shown -> shown.contains(text));
     }
 }

@@ -58,8 +58,8 @@ final class ProcessCluster implements Nodes, StartedResources.Part {
     }
 
     /** Makes a cluster of a single node, and starts nothing. */
-    static ProcessCluster ofOneNode(Path directory) throws IOException {
-        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH).with(SMALL);
+    static ProcessCluster ofOneNode(Path directory, String... settings) throws IOException {
+        NodeLaunch launch = NodeLaunch.ofHome(BuildHome.PATH).with(SMALL).with(settings);
         return StartedResources.add(new ProcessCluster(
                 LocalCluster.create(directory, LocalPorts.fromBase(FreePorts.clusterBase(), 1), launch)));
     }

@@ -275,7 +275,8 @@ class TlsIT {
         assertThat(cluster.runningNodeIds()).containsExactlyElementsOf(cluster.nodeIds());
         for (AgentProcess agent : agents) {
             assertThat(agent.isAlive()).isTrue();
-            assertThat(agent.states())
+            // a stream that began with a certificate of the old CA ends when that CA is dropped
+            assertThat(agent.states("the event stream broke, resuming it"))
                     .as("once a member, and never fenced")
                     .containsExactly("joining", "admitted", "member");
         }
