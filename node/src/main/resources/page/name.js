@@ -22,7 +22,7 @@ export function shorten(text) {
  */
 export function name(text) {
   const start = text.indexOf('/') + 1;
-  const end = text.length - start > 2 * END_CHARACTERS ? text.length - END_CHARACTERS : start;
+  const end = text.length - (text.length - start > 2 * END_CHARACTERS ? END_CHARACTERS : 0);
   return html`<span class="parts" title=${text}
-    >${start === 0 || !showsNamespaces ? '' : html`<span class="prefix">${text.slice(0, start - 1)}</span><span>/</span>`}${start === end ? '' : html`<span class="middle">${text.slice(start, end)}</span>`}<span>${text.slice(end)}</span></span>`;
+    >${start === 0 || !showsNamespaces ? '' : html`<span class="prefix">${text.slice(0, start - 1)}</span><span>/</span>`}<span class="middle">${text.slice(start, end)}</span><span>${text.slice(end)}</span></span>`;
 }
