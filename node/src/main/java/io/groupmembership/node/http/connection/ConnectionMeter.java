@@ -29,9 +29,9 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     /**
      * The base cost of a connection. It was measured with a stream, which holds all objects of a request in progress.
      */
-    private static final int PLAIN_BYTES = 8 * 1024;
+    private static final int PLAIN_BYTES = 8_704;
 
-    private static final int TLS_BYTES = 13 * 1024;
+    private static final int TLS_BYTES = 13_824;
 
     private static final int HEADER_BYTES = 96;
 
