@@ -75,7 +75,8 @@ final class SilentServersTest {
     @Test
     void theCheckStillAsksAServerThatAnswers() {
         try (CannedServer node = CannedServer.json(
-                200, "{\"leader\":\"node-1\",\"term\":3,\"nodes\":[],\"groups\":[],\"namespaces\":[]}")) {
+                200,
+                "{\"nodeId\":\"node-1\",\"leader\":\"node-1\",\"term\":3,\"nodes\":[],\"groups\":[],\"namespaces\":[]}")) {
             GmRun run = GmRun.of(servers() + "," + node.address(), "check", "--timeout", "10s");
 
             assertThat(run.out()).contains("a majority is up");

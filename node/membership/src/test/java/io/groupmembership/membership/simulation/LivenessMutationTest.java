@@ -128,7 +128,7 @@ class LivenessMutationTest {
                         };
                     }
                 }),
-                new LeadMutation("a standby that was passed over must ask for a token", "no work", 7805, new Parts() {
+                new LeadMutation("a standby that was passed over must ask for a token", "no work", 6012, new Parts() {
                     @Override
                     boolean renewsTokensOfPassedOver() {
                         return false;
