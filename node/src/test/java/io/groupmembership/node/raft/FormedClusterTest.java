@@ -72,14 +72,14 @@ class FormedClusterTest {
 
         RaftNode second = start(volume("demo-1", false));
         assertThat(second.status().state().peers()).isEmpty();
-        admit(founder, second);
+        admit(second);
         assertThat(founder.servesClients()).isFalse();
         assertThat(founder.<FormatLevel>read(MembershipState::level))
                 .as("before the last founder was asked")
                 .isEqualTo(FormatLevel.FLOOR);
 
         RaftNode third = start(volume("demo-2", false));
-        admit(founder, third);
+        admit(third);
         for (RaftNode node : running) {
             Awaitility.await().until(node::servesClients);
             assertThat(node.status().state().peers()).hasSize(3);
@@ -141,11 +141,11 @@ class FormedClusterTest {
     void aNewNodeGetsTheLogAlthoughItsAppenderFailsOnce() throws Exception {
         RaftNode founder = start(volume("demo-0", true, 1));
         Awaitility.await().until(() -> founder.status().ready());
-        admit(founder, start(volume("demo-1", false, 1)));
+        admit(start(volume("demo-1", false, 1)));
         RaftNode joiner = start(volume("demo-2", false, 1));
 
         List<AppendEntriesRequestProto> sent = failFirstRequestTo(joiner);
-        admit(leader(), joiner);
+        admit(joiner);
 
         Awaitility.await("the new node has the log")
                 .atMost(TestCluster.TIMEOUT)
@@ -158,7 +158,7 @@ class FormedClusterTest {
         RaftNode founder = start(volume("demo-0", true, 1));
         Awaitility.await().until(() -> founder.status().ready());
         RaftNode second = start(volume("demo-1", false, 1));
-        admit(founder, second);
+        admit(second);
         RaftNode leader = leader();
 
         List<AppendEntriesRequestProto> sent = failFirstRequestTo(leader == founder ? second : founder);
@@ -194,7 +194,7 @@ class FormedClusterTest {
             var _ = join(founder, "member-" + entries);
         }
         try (FlushedPaths forced = new FlushedPaths()) {
-            admit(founder, start(volume("demo-1", false, 1)));
+            admit(start(volume("demo-1", false, 1)));
 
             Path storage = directory.resolve("demo-1").resolve("raft");
             Awaitility.await("the file, and the directory that it was renamed into")
@@ -207,10 +207,11 @@ class FormedClusterTest {
     void aNodeThatServedClientsDoesSoAgainAfterARestart() throws Exception {
         Identity alone = volume("demo-0", true, 1);
         Awaitility.await().until(start(alone)::servesClients);
+        stop("demo-0");
         RaftNode founder = start(volume("demo-1", true, 2));
         RaftNode second = start(volume("demo-2", false, 2));
         Awaitility.await().until(() -> founder.status().ready());
-        admit(founder, second);
+        admit(second);
         Awaitility.await().until(founder::servesClients);
         running.remove(second);
         second.stop(Duration.ofMillis(200));
@@ -224,7 +225,7 @@ class FormedClusterTest {
     void aSurvivorGoesOnAloneAndAdmitsOthers() throws Exception {
         RaftNode survivor = start(volume("demo-0", true, 1));
         for (String nodeId : List.of("demo-1", "demo-2")) {
-            admit(leader(), start(volume(nodeId, false, 1)));
+            admit(start(volume(nodeId, false, 1)));
         }
         Result.Joined before = join(survivor, "a");
         stop("demo-1");
@@ -251,7 +252,7 @@ class FormedClusterTest {
         // one of the old ones comes back: it is of the old group, and hears of nobody
         RaftNode stale = start(load("demo-1"));
         RaftNode fresh = start(volume("demo-3", false, 1, 1));
-        admit(leader(), fresh);
+        admit(fresh);
         Awaitility.await().until(() -> fresh.status().ready() && fresh.servesClients());
         assertThat(fresh.<Long>read(MembershipState::recoveryEpoch)).isEqualTo(1);
         assertThat(stale.status().ready()).isFalse();
@@ -270,7 +271,7 @@ class FormedClusterTest {
     @Test
     void membersOfASurvivorThatRestartedStay() throws Exception {
         RaftNode survivor = start(volume("demo-0", true, 1));
-        admit(leader(), start(volume("demo-1", false, 1)));
+        admit(start(volume("demo-1", false, 1)));
         Result.Joined before = join(survivor, "a");
         Path mark = directory.resolve("demo-0").resolve("incarnation.proven");
         Awaitility.await()
@@ -291,7 +292,7 @@ class FormedClusterTest {
     @Test
     void noTokenSurvivesARecoveryAndAHoldIsRespected() throws Exception {
         RaftNode survivor = start(volume("demo-0", true, 1), OptionalInt.of(1));
-        admit(leader(), start(volume("demo-1", false, 1)));
+        admit(start(volume("demo-1", false, 1)));
         join(survivor, "without-lease");
         join(
                 survivor,
@@ -432,12 +433,7 @@ class FormedClusterTest {
         return node;
     }
 
-    private static void admit(RaftNode leader, RaftNode joiner) throws Exception {
-        List<RaftState.Peer> peers = new ArrayList<>(leader.status().state().peers());
-        peers.add(joiner.self());
-        RaftState state = new RaftAdministrator(leader)
-                .changeConfiguration(Optional.empty(), peers)
-                .get(30, TimeUnit.SECONDS);
-        assertThat(state.peers()).containsAll(peers);
+    private void admit(RaftNode joiner) {
+        TestCluster.admit(this::leader, joiner);
     }
 }

@@ -1,5 +1,7 @@
 package io.groupmembership.node.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,6 +13,7 @@ import io.groupmembership.node.NodeSettings;
 import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.raft.configuration.RaftAdministrator;
 import io.groupmembership.node.tls.NodeCertificates;
+import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.protocol.cluster.ClusterFile;
 import io.groupmembership.protocol.cluster.VolumeIdentity;
 import io.groupmembership.testing.FreePorts;
@@ -26,8 +29,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Real Raft servers in one process, on loopback and free ports. */
@@ -232,6 +238,37 @@ public final class TestCluster implements AutoCloseable {
         return new RaftAdministrator(node, TIMEOUT, TIMEOUT);
     }
 
+    /**
+     * Adds a node to the configuration. Only an election makes it try again: even a lone leader steps down after its
+     * process was paused for a second.
+     */
+    public static void admit(Supplier<RaftNode> currentLeader, RaftNode joiner) {
+        long firstTerm = currentLeader.get().status().state().term();
+        Awaitility.await("the admission")
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> {
+                    RaftNode leader = currentLeader.get();
+                    List<RaftState.Peer> peers = Stream.concat(
+                                    leader.status().state().peers().stream(), Stream.of(joiner.self()))
+                            .distinct()
+                            .toList();
+                    try {
+                        RaftState changed = administrator(leader)
+                                .changeConfiguration(Optional.empty(), peers)
+                                .get();
+                        assertThat(changed.peers()).containsAll(peers);
+                        return true;
+                    } catch (ExecutionException e) {
+                        if (leader.status().isLeader()
+                                && leader.status().state().term() == firstTerm) {
+                            throw e;
+                        }
+                        return false;
+                    }
+                });
+    }
+
     public String follower() {
         String leader = leader();
         return nodes.keySet().stream()
@@ -273,11 +310,7 @@ public final class TestCluster implements AutoCloseable {
             throw new IllegalArgumentException(identity.dataDirectory() + " has no parent");
         }
         return new Settings(
-                identity.self().nodeId(),
-                directory,
-                SHORT_ELECTION_TIMEOUT,
-                PRODUCTION_REQUEST_TIMEOUT,
-                maxFormatLevel);
+                identity.self().nodeId(), directory, SHORT_ELECTION_TIMEOUT, LONG_REQUEST_TIMEOUT, maxFormatLevel);
     }
 
     private record Settings(

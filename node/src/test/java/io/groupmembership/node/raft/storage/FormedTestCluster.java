@@ -11,9 +11,7 @@ import io.groupmembership.node.identity.NodeIdentity;
 import io.groupmembership.node.identity.VolumeMetadata;
 import io.groupmembership.node.raft.RaftNode;
 import io.groupmembership.node.raft.TestCluster;
-import io.groupmembership.node.raft.configuration.RaftAdministrator;
 import io.groupmembership.protocol.HeartbeatMode;
-import io.groupmembership.protocol.api.RaftState;
 import io.groupmembership.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /** Real Raft servers without a cluster file, as the Debian package runs them, in one process. */
 final class FormedTestCluster implements AutoCloseable {
@@ -92,13 +89,8 @@ final class FormedTestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    void admit(RaftNode joiner) throws Exception {
-        RaftNode leader = leader();
-        List<RaftState.Peer> peers = new ArrayList<>(leader.status().state().peers());
-        peers.add(joiner.self());
-        new RaftAdministrator(leader)
-                .changeConfiguration(Optional.empty(), peers)
-                .get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    void admit(RaftNode joiner) {
+        TestCluster.admit(this::leader, joiner);
     }
 
     /** Joins members, each in a log entry of its own, and waits until this node has applied them. */
