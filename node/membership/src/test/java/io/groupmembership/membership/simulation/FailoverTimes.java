@@ -60,9 +60,13 @@ final class FailoverTimes {
             boolean awaitsPromise = holder instanceof PodAgent ofPod
                     && ofPod.pod.hasEndedRunOf(member)
                     && conditions.apiOutageNanos >= troubleNanos;
-            long promiseMillis = awaitsPromise && !conditions.policy().outlasts()
-                    ? conditions.policy().leaseMillis()
-                    : 0;
+            // an agent that keeps its stream sends its first request only then
+            boolean noticesLate =
+                    holder.host.mayHaveStream() && member.eligibility().drained();
+            long promiseMillis =
+                    (awaitsPromise || noticesLate) && !conditions.policy().outlasts()
+                            ? conditions.policy().leaseMillis()
+                            : 0;
             long confirmationNanos = runsOtherWork ? 2 * intervalMillis * World.MILLI + CONFIRMATION_NANOS : 0;
             return failoverNanos
                     + (intervalMillis + promiseMillis) * World.MILLI

@@ -19,6 +19,7 @@ class LivenessSimulationTest {
             1094, a new member that never gets a stream gets no shards
             1338, a disconnected owner does not look connected when another of its shards stops
             2753, a pod whose application has restarted loses the lead although it reaches no node
+            2792, a drained agent that keeps its stream notices a fault only when its promises have expired
             50910, a restarted agent is not taken for its lost predecessor
             53373, a free shard gets the room that was kept for a recalled one
             54927, the end of a container is reported although a node is down
