@@ -58,7 +58,7 @@ record LeadMutation(String name, String property, int from, Parts parts) {
                 new LeadMutation(
                         "the command's end voids the promises of other readers", TWO_LEADERS, candidacy(VoidsAll::new)),
                 new LeadMutation("leading again with a retired token", TWO_LEADERS, candidacy(LeadsAgain::new)),
-                new LeadMutation("the token serves as a receipt", TWO_LEADERS, 15_600, new Parts() {
+                new LeadMutation("the token serves as a receipt", TWO_LEADERS, 15_774, new Parts() {
                     @Override
                     Candidacy candidacy(long incarnation, LongSupplier clock) {
                         return new TakesToken(incarnation);

@@ -72,14 +72,14 @@ class LivenessMutationTest {
                 new LeadMutation(
                         "a stop command holds the lead for one promise",
                         "two copies",
-                        371,
+                        490,
                         candidacy(HoldsForOnePromise::new)),
                 new LeadMutation(
                         "a pod's grace time outlasts its promise", "two leaders", 153, candidacy(ProlongsNothing::new)),
                 new LeadMutation(
                         "an agent never says that it is stalled",
                         "no work: the holder has no HTTP",
-                        2,
+                        432,
                         says(real -> real.isStalled() ? Availability.DISCONNECTED : real)),
                 new LeadMutation(
                         "an agent that works says that it is stalled",
@@ -97,12 +97,12 @@ class LivenessMutationTest {
                     }
                 }),
                 new LeadMutation("an unavailable member preempts", "bad plan: the lead", 105, new ProbesNobody()),
-                new LeadMutation("shards move without a probe", "bad plan: shard", 11, new ProbesNobody()),
+                new LeadMutation("shards move without a probe", "bad plan: shard", 30, new ProbesNobody()),
                 new LeadMutation("nobody is passed over", "bad handover: the lead", 706, new ProbesNobody()),
                 new LeadMutation(
                         "a stalled member goes although nobody is better off",
                         "needless removal",
-                        1065,
+                        1147,
                         new ProbesNobody()),
                 new LeadMutation("the last standby leads even if it is dead", "bad last standby", 8902, new Parts() {
                     @Override

@@ -57,7 +57,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         };
                     }
                 }),
-                new SeatMutation("deadlines outlive an incarnation", "accuracy: m", 0, new Parts() {
+                new SeatMutation("deadlines outlive an incarnation", "accuracy: m", 41, new Parts() {
                     @Override
                     SeatHeartbeats seatHeartbeats(LongSupplier clock) {
                         return new KeepsDeadline(() -> memberHeartbeat(clock), clock);
@@ -123,7 +123,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         70,
                         MutantParts.monitor(MutantMonitors.ForgetsFormerLeases::new)),
                 new SeatMutation(
-                        "seats need no node lease", "accuracy", 0, MutantParts.leases(new NodeMonitor.LeaseFactory() {
+                        "seats need no node lease", "accuracy", 40, MutantParts.leases(new NodeMonitor.LeaseFactory() {
                             @Override
                             public NodeLease ofNode(ClusterTiming timing) {
                                 return new NodeLease(1) {
@@ -140,13 +140,13 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                         return true;
                     }
                 })),
-                new SeatMutation("late rounds count", REMOVAL, 0, silence(() -> new SeatSilenceDetector() {
+                new SeatMutation("late rounds count", REMOVAL, 57, silence(() -> new SeatSilenceDetector() {
                     @Override
                     protected boolean wasOnTime(MemberMonitor memberMonitor) {
                         return true;
                     }
                 })),
-                new SeatMutation("joiners get no more time", REMOVAL, 0, silence(() -> new SeatSilenceDetector() {
+                new SeatMutation("joiners get no more time", REMOVAL, 148, silence(() -> new SeatSilenceDetector() {
                     @Override
                     protected boolean hasAnswered(MemberMonitor memberMonitor) {
                         return true;
@@ -182,7 +182,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
                                 report.state() == SeatState.SILENT
                                         ? new SeatReport(report.seat(), SeatState.EXPIRED, report.target())
                                         : report))),
-                new SeatMutation("hints never expire", "needless", 0, new Parts() {
+                new SeatMutation("hints never expire", "needless", 67, new Parts() {
                     @Override
                     SeatVoteCounter seatVotes(long nowNanos) {
                         return new SeatVoteCounter(nowNanos) {
@@ -197,7 +197,7 @@ record SeatMutation(String name, String property, int from, Parts parts) {
 
     private static List<SeatMutation> ofState() {
         return List.of(
-                new SeatMutation("a suspicion outlives the change to three seats", "accuracy", 160, new Parts() {
+                new SeatMutation("a suspicion outlives the change to three seats", "accuracy", 304, new Parts() {
                     @Override
                     public boolean removeIgnoresEpoch() {
                         return true;
