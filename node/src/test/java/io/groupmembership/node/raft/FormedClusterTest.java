@@ -351,14 +351,7 @@ class FormedClusterTest {
     }
 
     private RaftNode leader() {
-        return Awaitility.await()
-                .until(
-                        () -> running.stream()
-                                .filter(node -> node.status().isLeader()
-                                        && node.status().ready())
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
+        return TestCluster.leaderOf(running);
     }
 
     private static Result.Joined join(RaftNode node, String memberId) throws Exception {
@@ -434,6 +427,6 @@ class FormedClusterTest {
     }
 
     private void admit(RaftNode joiner) {
-        TestCluster.admit(this::leader, joiner);
+        TestCluster.admit(running, joiner);
     }
 }

@@ -32,7 +32,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -238,35 +237,47 @@ public final class TestCluster implements AutoCloseable {
         return new RaftAdministrator(node, TIMEOUT, TIMEOUT);
     }
 
+    /** Waits until one of these nodes leads and is ready. */
+    public static RaftNode leaderOf(List<RaftNode> nodes) {
+        return Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(
+                        () -> nodes.stream()
+                                .filter(node -> node.status().isLeader()
+                                        && node.status().ready())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
     /**
      * Adds a node to the configuration. Only an election makes it try again: even a lone leader steps down after its
      * process was paused for a second.
      */
-    public static void admit(Supplier<RaftNode> currentLeader, RaftNode joiner) {
-        long firstTerm = currentLeader.get().status().state().term();
+    public static void admit(List<RaftNode> running, RaftNode joiner) {
+        long firstTerm = leaderOf(running).status().state().term();
         Awaitility.await("the admission")
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .until(() -> {
-                    RaftNode leader = currentLeader.get();
-                    List<RaftState.Peer> peers = Stream.concat(
-                                    leader.status().state().peers().stream(), Stream.of(joiner.self()))
-                            .distinct()
-                            .toList();
-                    try {
-                        RaftState changed = administrator(leader)
-                                .changeConfiguration(Optional.empty(), peers)
-                                .get();
-                        assertThat(changed.peers()).containsAll(peers);
-                        return true;
-                    } catch (ExecutionException e) {
-                        if (leader.status().isLeader()
-                                && leader.status().state().term() == firstTerm) {
-                            throw e;
-                        }
-                        return false;
-                    }
-                });
+                .until(() -> tryToAdmit(leaderOf(running), joiner, firstTerm));
+    }
+
+    private static boolean tryToAdmit(RaftNode leader, RaftNode joiner, long firstTerm) throws Exception {
+        List<RaftState.Peer> peers = Stream.concat(leader.status().state().peers().stream(), Stream.of(joiner.self()))
+                .distinct()
+                .toList();
+        try {
+            RaftState changed = new RaftAdministrator(leader)
+                    .changeConfiguration(Optional.empty(), peers)
+                    .get();
+            assertThat(changed.peers()).containsAll(peers);
+            return true;
+        } catch (ExecutionException e) {
+            if (leader.status().isLeader() && leader.status().state().term() == firstTerm) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     public String follower() {
@@ -310,7 +321,11 @@ public final class TestCluster implements AutoCloseable {
             throw new IllegalArgumentException(identity.dataDirectory() + " has no parent");
         }
         return new Settings(
-                identity.self().nodeId(), directory, SHORT_ELECTION_TIMEOUT, LONG_REQUEST_TIMEOUT, maxFormatLevel);
+                identity.self().nodeId(),
+                directory,
+                SHORT_ELECTION_TIMEOUT,
+                PRODUCTION_REQUEST_TIMEOUT,
+                maxFormatLevel);
     }
 
     private record Settings(

@@ -79,18 +79,11 @@ final class FormedTestCluster implements AutoCloseable {
     }
 
     RaftNode leader() {
-        return await().atMost(TestCluster.TIMEOUT)
-                .until(
-                        () -> running.stream()
-                                .filter(node -> node.status().isLeader()
-                                        && node.status().ready())
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
+        return TestCluster.leaderOf(running);
     }
 
     void admit(RaftNode joiner) {
-        TestCluster.admit(this::leader, joiner);
+        TestCluster.admit(running, joiner);
     }
 
     /** Joins members, each in a log entry of its own, and waits until this node has applied them. */
