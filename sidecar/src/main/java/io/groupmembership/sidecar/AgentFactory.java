@@ -292,7 +292,9 @@ record AgentFactory(AgentOptions options, ErrorLog errors, NodeList nodes, Locke
                 && options.addresses()
                         .heartbeatListen()
                         .or(() -> options.addresses().heartbeatAddress().map(HostPort::parse))
-                        .equals(options.api().probeListen());
+                        // as text, because the first equals of a record generates code, which delays the start
+                        .map(HostPort::toString)
+                        .equals(options.api().probeListen().map(HostPort::toString));
     }
 
     private interface ServerFactory<T> {

@@ -42,6 +42,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) throws InterruptedException {
+        // linking the clock takes longer than all else before its first use, which waits for this thread
+        Thread.ofPlatform().name("clock").daemon().start(BootClock::system);
         System.exit(run(List.of(arguments), System.getenv(), System.out, System.err));
     }
 
@@ -89,11 +91,15 @@ public final class Main {
         }
         NodeTransport transport;
         try {
-            transport = NodeTransport.of(
+            transport = NodeTransport.lazy(
                             options.nodes().tls(),
                             options.nodes().tokenFile(),
                             e -> errors.warnThrottled(ErrorLog.describe(e)))
                     .withServerName(options.nodes().serverName());
+            // a pod's application waits for the sidecar's ports, so a sidecar opens those first
+            if (!options.isSidecar()) {
+                transport.setUpTls();
+            }
         } catch (TlsException e) {
             errors.warn(ErrorLog.describe(e));
             return ExitCode.USAGE;

@@ -38,10 +38,12 @@ abstract class AgentProcesses {
     String launcherProgram = System.getProperty("gm.launcher");
 
     FakeNode node;
+    String server;
 
     @BeforeEach
     void open() throws IOException {
         node = new FakeNode();
+        server = node.url();
     }
 
     @AfterEach
@@ -82,7 +84,7 @@ abstract class AgentProcesses {
                 "--id",
                 "a",
                 "--server",
-                node.url()));
+                server));
         line.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(line)
                 .redirectOutput(directory.resolve("out").toFile())

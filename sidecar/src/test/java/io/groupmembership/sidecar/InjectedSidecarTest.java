@@ -13,6 +13,7 @@ import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -159,6 +160,39 @@ class InjectedSidecarTest extends AgentProcesses {
         } finally {
             hook.destroyForcibly();
         }
+    }
+
+    @Test
+    void aSidecarWithAnInvalidCaExitsEvenIfNoNodeCanBeReached() throws Exception {
+        Path ca = Files.writeString(directory.resolve("ca.crt"), "nothing");
+        server = "https://127.0.0.1:" + FreePorts.next();
+
+        assertThat(exitCode(agentInPod(true, "env", "GM_CA=" + ca))).isEqualTo(2);
+        assertThat(errors())
+                .isEqualTo("gm join: " + ca + ": has no certificate in PEM (ASCII text with BEGIN CERTIFICATE)\n");
+    }
+
+    /** If the ports came first, the error would be about the occupied port. */
+    @Test
+    void aSidecarWithoutItsCaExitsBeforeItOpensAPort() throws Exception {
+        Path ca = directory.resolve("ca.crt");
+        server = "https://127.0.0.1:" + FreePorts.next();
+
+        try (ServerSocket _ = new ServerSocket(localPort, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            assertThat(exitCode(agentInPod(true, "env", "GM_CA=" + ca))).isEqualTo(2);
+        }
+        assertThat(errors()).startsWith("gm join: " + ca + ": ").hasLineCount(1);
+    }
+
+    @Test
+    void aSidecarOpensItsPortsBeforeItParsesItsCa() throws Exception {
+        Path ca = Files.writeString(directory.resolve("ca.crt"), "nothing");
+        server = "https://127.0.0.1:" + FreePorts.next();
+
+        try (ServerSocket _ = new ServerSocket(localPort, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            assertThat(exitCode(agentInPod(true, "env", "GM_CA=" + ca))).isEqualTo(1);
+        }
+        assertThat(errors()).startsWith("gm join: --listen: ");
     }
 
     @Test

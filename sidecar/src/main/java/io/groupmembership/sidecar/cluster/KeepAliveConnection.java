@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.cluster;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Keeps the connection of the last request for the next one, which then needs no handshake. Thread-safe. */
@@ -23,8 +24,9 @@ final class KeepAliveConnection {
     }
 
     synchronized Optional<Open> take(ServerUrl node) {
-        Optional<Open> usable =
-                spare.filter(one -> one.node.equals(node) && System.nanoTime() - keptNanos < MAX_IDLE.toNanos());
+        // this compares the references first: the first equals of a record generates code, which delays the start
+        Optional<Open> usable = spare.filter(
+                one -> Objects.equals(one.node, node) && System.nanoTime() - keptNanos < MAX_IDLE.toNanos());
         if (usable.isEmpty()) {
             close();
         }

@@ -5,6 +5,7 @@ import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.ServerUrls;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.tls.TlsException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,6 +64,11 @@ public final class NodeList {
     /** Sets the source of the hint that tells a busy node whether an {@link #idempotentCall} can wait. */
     public void setHint(Supplier<Optional<HelloHint>> newHint) {
         hint = newHint;
+    }
+
+    /** @throws TlsException if the files are unusable */
+    public void setUpTls() throws TlsException {
+        transport.setUpTls();
     }
 
     public boolean usesTls() {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
@@ -32,7 +33,7 @@ public final class NodeTransport {
     public static final NodeTransport PLAIN =
             new NodeTransport(Optional.empty(), Optional.empty(), Optional.empty(), true);
 
-    private final Optional<SSLContext> context;
+    private final Optional<LazyTlsContext> context;
     private final Optional<Path> authorities;
     private final Optional<Path> tokenFile;
     private final boolean isToNodes;
@@ -40,12 +41,12 @@ public final class NodeTransport {
     private final List<HelloHint> hints;
 
     private NodeTransport(
-            Optional<SSLContext> context, Optional<Path> authorities, Optional<Path> tokenFile, boolean isToNodes) {
+            Optional<LazyTlsContext> context, Optional<Path> authorities, Optional<Path> tokenFile, boolean isToNodes) {
         this(context, authorities, tokenFile, isToNodes, Optional.empty(), List.of());
     }
 
     private NodeTransport(
-            Optional<SSLContext> context,
+            Optional<LazyTlsContext> context,
             Optional<Path> authorities,
             Optional<Path> tokenFile,
             boolean isToNodes,
@@ -67,10 +68,24 @@ public final class NodeTransport {
      */
     public static NodeTransport of(Optional<TlsFiles> files, Optional<Path> tokenFile, Consumer<TlsException> onFailure)
             throws TlsException {
+        NodeTransport transport = lazy(files, tokenFile, onFailure);
+        transport.setUpTls();
+        return transport;
+    }
+
+    /**
+     * Like {@link #of}, but parses the files only in {@link #setUpTls}, or for the first connection.
+     *
+     * @throws TlsException if a file can't be read
+     */
+    public static NodeTransport lazy(
+            Optional<TlsFiles> files, Optional<Path> tokenFile, Consumer<TlsException> onFailure) throws TlsException {
         if (files.isEmpty()) {
             return new NodeTransport(Optional.empty(), Optional.empty(), tokenFile, true);
         }
-        SSLContext context = ReloadingTls.of(files.get(), onFailure).sslContext();
+        files.get().requireReadable();
+        LazyTlsContext context =
+                new LazyTlsContext(() -> ReloadingTls.of(files.get(), onFailure).sslContext());
         NodeTransport transport =
                 new NodeTransport(Optional.of(context), Optional.of(files.get().ca()), tokenFile, true);
         return files.get().certificate().isEmpty() ? transport.with(HelloHint.NO_CERTIFICATE) : transport;
@@ -87,7 +102,7 @@ public final class NodeTransport {
                     ? SSLContext.getDefault()
                     : ReloadingTls.of(new TlsFiles(ca.get(), Optional.empty(), Optional.empty()), onFailure)
                             .sslContext();
-            return new NodeTransport(Optional.of(context), ca, Optional.empty(), false);
+            return new NodeTransport(Optional.of(new LazyTlsContext(() -> context)), ca, Optional.empty(), false);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has TLS", e);
         }
@@ -98,7 +113,8 @@ public final class NodeTransport {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {new TrustAllManager()}, null);
-            return new NodeTransport(Optional.of(context), Optional.empty(), Optional.empty(), false);
+            return new NodeTransport(
+                    Optional.of(new LazyTlsContext(() -> context)), Optional.empty(), Optional.empty(), false);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has TLS", e);
         }
@@ -119,6 +135,13 @@ public final class NodeTransport {
                 Stream.concat(hints.stream(), Stream.of(hint)).toList());
     }
 
+    /** @throws TlsException if the files are unusable */
+    public void setUpTls() throws TlsException {
+        if (context.isPresent()) {
+            context.get().get();
+        }
+    }
+
     boolean usesTls() {
         return context.isPresent();
     }
@@ -128,9 +151,14 @@ public final class NodeTransport {
         if (context.isEmpty()) {
             return connected;
         }
-        SSLSocket socket = (SSLSocket) context.get()
-                .getSocketFactory()
-                .createSocket(connected, serverName.orElse(node.host()), node.port(), true);
+        SSLSocketFactory sockets;
+        try {
+            sockets = context.get().get().getSocketFactory();
+        } catch (TlsException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        SSLSocket socket =
+                (SSLSocket) sockets.createSocket(connected, serverName.orElse(node.host()), node.port(), true);
         SSLParameters parameters =
                 isToNodes ? ReloadingTls.limited(socket.getSSLParameters()) : socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -2,6 +2,7 @@ package io.groupmembership.sidecar.member;
 
 import io.groupmembership.protocol.heartbeat.HeartbeatKey;
 import io.groupmembership.protocol.lease.OwnState;
+import io.groupmembership.protocol.tls.TlsException;
 import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -12,6 +13,7 @@ import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
 import io.groupmembership.sidecar.rules.membership.MemberLifecycle;
 import io.groupmembership.sidecar.rules.membership.WatchStage;
+import io.groupmembership.sidecar.rules.output.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -112,6 +114,12 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
             state.update(_ -> action.joinStage().onAddressChosen(addresses));
         } catch (AddressSelector.UnusableException | IOException e) {
             state.update(_ -> action.joinStage().onNoAddress(ErrorLog.describe(e), !(e instanceof IOException)));
+        }
+        try {
+            // this is the first action, and has opened the last port
+            nodes.setUpTls();
+        } catch (TlsException e) {
+            state.update(agent -> agent.lifecycle().end(ExitCode.USAGE, ErrorLog.describe(e)));
         }
     }
 

@@ -24,6 +24,8 @@ public record RunningWork(Lead lead, int shards) {
     }
 
     long code() {
-        return equals(UNKNOWN) ? 0 : ((lead.ordinal() + 1L) << Integer.SIZE) | shards;
+        // the first equals of a record generates code, which delays an agent's start
+        boolean isUnknown = lead == UNKNOWN.lead && shards == UNKNOWN.shards;
+        return isUnknown ? 0 : ((lead.ordinal() + 1L) << Integer.SIZE) | shards;
     }
 }

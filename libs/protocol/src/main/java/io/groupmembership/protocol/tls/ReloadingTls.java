@@ -23,8 +23,6 @@ public final class ReloadingTls {
     /** The only supported version. */
     public static final String PROTOCOL = "TLSv1.3";
 
-    private static final System.Logger LOG = System.getLogger(ReloadingTls.class.getName());
-
     /** Resumed sessions skip the check of certificates, so their lifetime is short, in case a CA is dropped. */
     private static final int SESSION_SECONDS = 60;
 
@@ -42,9 +40,11 @@ public final class ReloadingTls {
      * @throws TlsException if one can't be read, or they do not fit together
      */
     public static ReloadingTls of(TlsFiles files) throws TlsException {
+        // not a constant, because agents don't need a logger, and finding one delays their start
+        System.Logger log = System.getLogger(ReloadingTls.class.getName());
         return of(
                 files,
-                e -> LOG.log(
+                e -> log.log(
                         System.Logger.Level.WARNING, "{0}; the previous certificates stay in use", e.getMessage()));
     }
 

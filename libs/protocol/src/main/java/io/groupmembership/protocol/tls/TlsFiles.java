@@ -19,6 +19,11 @@ public record TlsFiles(Path ca, Optional<Path> certificate, Optional<Path> key) 
         }
     }
 
+    /** Checks that the files can be read, without parsing them. */
+    public void requireReadable() throws TlsException {
+        TlsMaterial.Texts.read(this);
+    }
+
     /** The three files of a Kubernetes Secret of type {@code kubernetes.io/tls}: ca.crt, tls.crt and tls.key. */
     public static TlsFiles in(Path directory) {
         return new TlsFiles(

@@ -175,7 +175,8 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
     // ---- the address
 
     public void onAddressChosen(AnnouncedAddresses choice) {
-        if (completeAction() && !choice.equals(addresses)) {
+        // the check for null avoids the first equals of a record, which delays the start
+        if (completeAction() && (addresses == null || !choice.equals(addresses))) {
             renewKey();
         }
         addresses = choice;
