@@ -105,7 +105,7 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
     }
 
     /** Starts a sidecar with the variables that the webhook gives it, as a pod that the crowd does not use. */
-    Process startSidecar(List<String> command, Path directory) throws IOException {
+    Process startSidecar(List<String> command, Path directory, int localApiPort) throws IOException {
         int number = 900_000 + sidecars.incrementAndGet();
         String pod = "m" + number;
         String heartbeats = "127.0.0.1:" + FreePorts.next();
@@ -121,7 +121,7 @@ final class OverloadRig implements StartedResources.Part, AutoCloseable {
         variables.put("GM_ADDRESS", "127.0.0.1:9");
         variables.put("GM_HEARTBEAT_ADDRESS", heartbeats);
         variables.put("GM_PROBE_LISTEN", heartbeats);
-        variables.put("GM_LISTEN", "127.0.0.1:" + FreePorts.next());
+        variables.put("GM_LISTEN", "127.0.0.1:" + localApiPort);
         variables.put("GM_WHEN_REPLACED", "wait");
         variables.put("GM_CA", ca().toString());
         Path token = Files.writeString(directory.resolve("token"), FakeApiServer.tokenOf(pod));

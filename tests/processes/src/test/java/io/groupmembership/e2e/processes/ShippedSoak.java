@@ -11,6 +11,7 @@ import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.FreePorts;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -105,8 +107,14 @@ class ShippedSoak {
     void sidecar() throws Exception {
         try (OverloadRig rig = rig(builds().getLast(), 0)) {
             takeTurns(build -> {
-                Process sidecar = rig.startSidecar(build.images.sidecar(), newDirectory());
+                int port = FreePorts.next();
+                URI ports = URI.create("http://127.0.0.1:" + port + "/healthz?ports=open");
+                SSLContext unused = SSLContext.getDefault();
+                Process sidecar = rig.startSidecar(build.images.sidecar(), newDirectory(), port);
                 try {
+                    // the request of the sidecar's postStart hook
+                    await().pollInterval(Duration.ofMillis(5)).until(() -> KubeletProbes.passes(ports, unused));
+                    record(build.name, "CPU ms of a sidecar until it answers", cpuMillis(List.of(sidecar.pid())));
                     assertThat(sidecar.inputReader()
                                     .lines()
                                     .filter(line -> line.startsWith("member "))
