@@ -4,7 +4,7 @@ import io.groupmembership.protocol.tls.TlsException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A TLS context that is created at its first use, because that takes a third of the time until an agent answers. */
+/** A TLS context that is created at its first use, so that a sidecar can open its ports first. */
 final class LazyTlsContext {
     interface Factory {
         SSLContext create() throws TlsException;
