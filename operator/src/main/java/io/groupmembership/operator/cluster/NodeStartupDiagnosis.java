@@ -93,7 +93,7 @@ final class NodeStartupDiagnosis {
                 .or(() -> lostMachine(observed, pod, ordinal))
                 .or(() -> unscheduled(pod)
                         .map(condition -> describe(pod, condition.getReason(), condition.getMessage()))
-                        .map(NodeStartupDiagnosis::withPreemptionAdvice))
+                        .map(NodeStartupDiagnosis::withSchedulingAdvice))
                 .or(() -> waiting(pod))
                 .or(() -> waitingStates(pod).findAny().flatMap(_ -> warning(names, "Pod", nodeId)));
     }
@@ -111,12 +111,13 @@ final class NodeStartupDiagnosis {
         return ofResources ? refusal + ": change spec.resources of the cluster, or the quota or limit range" : refusal;
     }
 
-    private static String withPreemptionAdvice(String problem) {
-        boolean isFull = problem.contains("Insufficient ") || problem.contains("Too many pods");
-        return isFull && problem.contains("preemptionPolicy=Never")
-                ? problem + " Add a machine, or give the nodes a PriorityClass that may preempt"
+    private static String withSchedulingAdvice(String problem) {
+        boolean lacksResources = problem.contains("Insufficient ");
+        String advised = lacksResources ? problem + " Its requests are in spec.resources of the cluster." : problem;
+        return (lacksResources || problem.contains("Too many pods")) && problem.contains("preemptionPolicy=Never")
+                ? advised + " Add a machine, or give the nodes a PriorityClass that may preempt"
                         + " (docs/install-operator.md, Priority)"
-                : problem;
+                : advised;
     }
 
     /** The time of the last occurrence; each reporter uses a different field. */

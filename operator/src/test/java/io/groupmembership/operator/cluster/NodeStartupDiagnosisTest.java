@@ -77,23 +77,25 @@ class NodeStartupDiagnosisTest {
 
     @Test
     void aPodThatNoMachineMayHave() {
-        pods.put("demo-0", unschedulable("0/1 nodes are available: 1 Insufficient cpu"));
+        pods.put("demo-0", unschedulable("0/1 nodes are available: 1 Insufficient cpu."));
 
         assertThat(first(starting()))
-                .contains("Pod demo-0: Unschedulable: 0/1 nodes are available: 1 Insufficient cpu");
+                .contains("Pod demo-0: Unschedulable: 0/1 nodes are available: 1 Insufficient cpu."
+                        + " Its requests are in spec.resources of the cluster.");
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-        1 Insufficient cpu,                                  true
-        1 Too many pods,                                     true
-        1 node(s) didn't match Pod's node affinity/selector, false
+        1 Insufficient cpu,                                  true,  true
+        1 Too many pods,                                     true,  false
+        1 node(s) didn't match Pod's node affinity/selector, false, false
         """)
-    void preemptionIsAdvisedOnlyIfAMachineIsFull(String reason, boolean isAdvised) {
+    void theAdviceSuitsWhatAMachineLacks(String reason, boolean isAdvised, boolean namesResources) {
         pods.put("demo-0", unschedulable(reason + ". preemption: not eligible due to preemptionPolicy=Never."));
 
         assertThat(first(starting()).orElseThrow().contains("a PriorityClass that may preempt"))
                 .isEqualTo(isAdvised);
+        assertThat(first(starting()).orElseThrow().contains("spec.resources")).isEqualTo(namesResources);
     }
 
     @Test

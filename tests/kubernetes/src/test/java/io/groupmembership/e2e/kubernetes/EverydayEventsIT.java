@@ -2,13 +2,10 @@ package io.groupmembership.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -170,40 +167,16 @@ class EverydayEventsIT {
             crowded.await(
                     "pods can be created", () -> accounts.withName("default").get() != null);
             crowded.apply(Manifests.plainPod("placeholder")
-                    + "      resources: {requests: {cpu: %dm}}".formatted(freeMillicores()));
+                    + "      resources: {requests: {cpu: %dm}}".formatted(CpuRequests.freeMillicores(kubernetes)));
             crowded.kubectl("wait", "--for=condition=Ready", "pod/placeholder", Namespace.TIMEOUT_OPTION);
             crowded.apply(Manifests.cluster("demo", 1, "scheduling: {priorityClassName: groupmembership}"));
-            crowded.awaitClusterCondition("demo", "Ready", "a PriorityClass that may preempt");
+            crowded.awaitClusterCondition("demo", "Ready", "spec.resources.*a PriorityClass that may preempt");
 
             crowded.apply(kubernetes.kustomize("deploy/kustomize/components/preempting"));
             crowded.apply(Manifests.cluster("demo", 1, "scheduling: {priorityClassName: groupmembership-preempting}"));
 
             crowded.awaitReady("demo", 1);
         }
-    }
-
-    private long freeMillicores() {
-        Quantity cores = kubernetes
-                .client()
-                .nodes()
-                .list()
-                .getItems()
-                .getFirst()
-                .getStatus()
-                .getAllocatable()
-                .get("cpu");
-        long requested = kubernetes.client().pods().inAnyNamespace().list().getItems().stream()
-                .map(pod -> pod.getSpec())
-                .flatMap(spec -> Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream()))
-                .flatMap(container ->
-                        Stream.ofNullable(container.getResources().getRequests().get("cpu")))
-                .mapToLong(EverydayEventsIT::millicores)
-                .sum();
-        return millicores(Objects.requireNonNull(cores)) - requested;
-    }
-
-    private static long millicores(Quantity cpu) {
-        return cpu.getNumericalAmount().movePointRight(3).longValue();
     }
 
     /** Kubernetes creates the default account again by itself. */
