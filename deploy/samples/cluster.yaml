@@ -5,6 +5,9 @@ metadata:
   name: demo
 spec:
   replicas: 3
+  # lets five nodes fit on a local cluster with two CPUs; remove it for production, where the default is 300m
+  resources:
+    requests: {cpu: 100m}
   # keeps applications from preempting the GM nodes; the operator's installation creates this class
   scheduling: {priorityClassName: groupmembership}
   storage:

@@ -36,7 +36,7 @@ class MissionIT {
 
     @BeforeAll
     void aClusterAndTheSampleDeployment() throws IOException {
-        namespace.apply(findInReadme("(?s)kubectl apply -f - <<EOF\n(.*?)\nEOF"));
+        namespace.apply(clusterOfTheReadme());
         namespace.awaitReady("demo", 3);
         Path sample = Kubernetes.HOME.resolve(findInReadme("kubectl apply -f (\\S+\\.yaml)"));
         namespace.apply(Files.readString(sample).replace("image: busybox:1", "image: APPLICATION_IMAGE"));
@@ -119,6 +119,10 @@ class MissionIT {
                 .filter(event -> event.getType().equals("Warning"))
                 .map(event -> event.getInvolvedObject().getName() + " " + event.getReason() + ": " + event.getMessage())
                 .toList();
+    }
+
+    static String clusterOfTheReadme() throws IOException {
+        return findInReadme("(?s)kubectl apply -f - <<EOF\n(.*?)\nEOF");
     }
 
     private static String findInReadme(String pattern) throws IOException {

@@ -14,20 +14,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The API server accepts the samples and the manual's first example, and what the samples say of themselves is true. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 @Needs({"docker-or-cluster", "apt", "musl", "go-or-micromamba"})
 class SamplesIT {
     private static final Path SAMPLES = Kubernetes.HOME.resolve("deploy/samples");
 
     private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
+
+    private static final int MILLICORES_OF_KINDS_OWN_PODS = 950;
 
     private final Namespace namespace = new Namespace("samples");
 
@@ -61,6 +67,41 @@ class SamplesIT {
         int start = manual.indexOf(begin) + begin.length();
 
         assertAccepted(manual.substring(start, manual.indexOf("```", start)));
+    }
+
+    /** It comes first, because the pods of the other samples stay until the end, and take the room. */
+    @Test
+    @Order(1)
+    void theFirstStepsFitOnKindWithTwoCpus() throws IOException {
+        Kubernetes kubernetes = Kubernetes.get();
+        kubernetes.assumeOurImage();
+        var pods = kubernetes.client().pods();
+        // the tests run one replica of the operator and of the webhook, but an installation has two
+        long operator = 2
+                * CpuRequests.sum(
+                        pods.inNamespace("groupmembership-system").list().getItems());
+        long room = 2000 - MILLICORES_OF_KINDS_OWN_PODS - operator;
+        try (Namespace laptop = new Namespace("laptop")) {
+            var accounts = laptop.client().serviceAccounts().inNamespace(laptop.name());
+            laptop.await(
+                    "pods can be created", () -> accounts.withName("default").get() != null);
+            laptop.apply(Manifests.plainPod("kind")
+                    + "      resources: {requests: {cpu: %dm}}"
+                            .formatted(CpuRequests.freeMillicores(kubernetes) - room));
+            laptop.kubectl("wait", "--for=condition=Ready", "pod/kind", Namespace.TIMEOUT_OPTION);
+
+            laptop.apply(MissionIT.clusterOfTheReadme()).awaitReady("demo", 3);
+            laptop.apply(sample("deployment.yaml"));
+            laptop.awaitMembers("payments", 5);
+            laptop.kubectl("scale", "gmc/demo", "--replicas=5");
+            laptop.awaitReady("demo", 5);
+
+            // gm kube install prints the sample instead of the README's cluster
+            String cpu = "jsonpath={.spec.resources.requests.cpu}";
+            assertThat(kubernetes.feedKubectl(
+                            sample("cluster.yaml"), "create", "--dry-run=client", "-o", cpu, "-f", "-"))
+                    .isEqualTo(laptop.kubectl("get", "gmc/demo", "-o", cpu));
+        }
     }
 
     private void assertAccepted(String objects) {
