@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.k3s.K3sContainer;
 import org.testcontainers.utility.DockerImageName;
 
@@ -107,10 +108,23 @@ final class Kubernetes {
 
     /** A server for the test's own use; it is not started. */
     static K3sContainer newServer() {
-        return new K3sContainer(DockerImageName.parse(image()).asCompatibleSubstituteFor("rancher/k3s"))
-                .withCreateContainerCmdModifier(command -> command.withHostName("server"))
+        K3sContainer server = new K3sContainer(DockerImageName.parse(image()).asCompatibleSubstituteFor("rancher/k3s"));
+        isolateCgroups(server);
+        return server.withCreateContainerCmdModifier(command -> command.withHostName("server"))
                 .withStartupTimeout(Namespace.TIMEOUT)
                 .withEnv("KUBELET_ARGS", "--sync-frequency=4s");
+    }
+
+    /**
+     * Takes the host's cgroups from a container of another image than ours, which hides them by itself. The kubelets of K3s would
+     * share the host's {@code /kubepods}, and destroy each other's pods there.
+     */
+    static void isolateCgroups(GenericContainer<?> container) {
+        if (given("GM_KUBERNETES_IMAGE").isPresent()) {
+            container.getBinds().removeIf(bind -> bind.getPath().equals("/sys/fs/cgroup"));
+            container.withCreateContainerCmdModifier(
+                    command -> command.getHostConfig().withCgroupnsMode("private"));
+        }
     }
 
     /** Only the kubelets of our image bring the changes of a Secret to the pods within half a minute. */

@@ -38,6 +38,7 @@ final class Machine implements StartedResources.Part {
                 })
                 .withCommand("agent")
                 .waitingFor(Wait.forLogMessage(".*Node controller sync successful.*", 1));
+        Kubernetes.isolateCgroups(container);
     }
 
     /** The server and its network, which end after the machines. */
