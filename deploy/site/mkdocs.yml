@@ -26,7 +26,6 @@ nav:
       - How it works: docs/concepts.md
       - On Kubernetes: docs/kubernetes.md
       - Run only on the leader: docs/leader-only.md
-      - A checklist for production: docs/production.md
       - Guarantees: docs/guarantees.md
       - All pages: docs/index.md
   - Run pods:
@@ -61,6 +60,7 @@ nav:
       - Failure detection and default times: docs/failure-detection.md
       - Work through an outage: docs/outages.md
   - Operate:
+      - A checklist for production: docs/production.md
       - Install the operator: docs/install-operator.md
       - A cluster on Kubernetes: docs/kubernetes-cluster.md
       - Scaling: docs/scaling.md

@@ -380,12 +380,18 @@ class HelmIT {
 
     @Test
     void theValuesOfTheChecklistForProductionTakeEffect(@TempDir Path directory) throws IOException {
-        Path values = DocsExampleFile.save(Kubernetes.HOME.resolve("docs/production.md"), "values.yaml", directory);
+        Path page = Kubernetes.HOME.resolve("docs/production.md");
+        String values = DocsExampleFile.save(page, "values.yaml", directory).toString();
+        String monitoring =
+                DocsExampleFile.save(page, "monitoring.yaml", directory).toString();
 
-        String yaml = system("-f", values.toString());
+        String yaml = system("-f", values);
 
         assertThat(bindings(yaml, "groupmembership-operator-hosting")).containsExactly("RoleBinding default");
-        assertThat(yaml).contains("PrometheusRule", "demo-metrics-tls");
+        assertThat(yaml)
+                .contains("cpu: 200m", "memory: 192Mi", "kind: NetworkPolicy")
+                .doesNotContain("apiVersion: monitoring.coreos.com");
+        assertThat(system("-f", values, "-f", monitoring)).contains("PrometheusRule", "demo-metrics-tls");
     }
 
     /** Kind and namespace of each binding of a role. */
