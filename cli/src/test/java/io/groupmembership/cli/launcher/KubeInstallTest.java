@@ -74,7 +74,7 @@ final class KubeInstallTest extends FakeRepository {
             desktop-control-plane kind://docker/desktop/desktop-control-plane minikube= v1.34.0 | docker exec --interactive desktop-control-plane ctr .*
             """)
     void eachKindOfClusterGetsTheImagesFromItsOwnProgram(String nodes, String command) throws Exception {
-        environment.put("ENGINE", nodes.split(" ")[0].toUpperCase(Locale.ROOT));
+        environment.put("ENGINE", nodes.substring(0, nodes.indexOf(' ')).toUpperCase(Locale.ROOT));
 
         Run run = install(nodes);
 
