@@ -1,44 +1,43 @@
 package io.groupmembership.node.access.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.groupmembership.node.access.PolicyReader.PolicyException;
 import io.groupmembership.node.dns.RememberingResolver;
-import io.groupmembership.node.tls.CipherSuites;
+import io.netty.handler.codec.DateFormatter;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpClosedException;
+import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
+import java.net.SocketException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
+import java.util.Date;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Calls the Kubernetes API server without blocking. At most {@value #MAX_IN_FLIGHT} calls are in flight, and further
- * calls fail at once. After a call has timed out, the next one opens a new connection.
+ * calls fail at once. After a call has timed out, the next one opens a new connection. Dependent futures run on an event
+ * loop, and must not block it.
  */
 final class ApiServerClient {
     static final int MAX_IN_FLIGHT = 64;
     static final String UNREACHABLE = "the Kubernetes API server can't be reached";
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerClient.class);
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(20);
-    private static final int MAX_BYTES = 1 << 20;
-    private static final JsonMapper JSON = new JsonMapper();
 
     /**
      * The result of a call. If there was no response, the status is 0 and {@code problem} says why.
@@ -47,12 +46,13 @@ final class ApiServerClient {
      */
     record Response(int status, JsonNode json, Optional<Instant> date, String problem) {
         static Response none(String problem) {
-            return new Response(0, JSON.missingNode(), Optional.empty(), problem);
+            return new Response(0, MissingNode.getInstance(), Optional.empty(), problem);
         }
     }
 
-    private record Connection(ServiceAccountFiles files, HttpClient client) {}
+    private record Connection(ServiceAccountFiles files, ApiServerConnections pool) {}
 
+    private final Vertx vertx;
     private final URI base;
     private final Path credentials;
     private final Duration timeout;
@@ -64,40 +64,30 @@ final class ApiServerClient {
     private volatile Optional<String> warning = Optional.empty();
 
     /** @throws PolicyException if the credentials can't be read */
-    ApiServerClient(URI base, Path credentials, ApiServerTimeout timeout) {
+    ApiServerClient(Vertx vertx, URI base, Path credentials, ApiServerTimeout timeout) {
         RememberingResolver.remember(base.getHost());
+        this.vertx = vertx;
         this.base = base;
         this.credentials = credentials;
         this.timeout = timeout.duration();
         try {
             ServiceAccountFiles files = ServiceAccountFiles.read(credentials);
-            connection = new Connection(files, client(files.sslContext()));
+            connection = new Connection(files, new ApiServerConnections(vertx, base, files.trust()));
         } catch (IOException e) {
             throw new PolicyException("gm.kubernetes-credentials " + credentials + " can't be used: " + e);
         }
     }
 
-    private static HttpClient client(SSLContext trust) {
-        SSLParameters parameters = trust.getDefaultSSLParameters();
-        parameters.setCipherSuites(
-                CipherSuites.fastestFirst(parameters.getCipherSuites()).toArray(String[]::new));
-        return HttpClient.newBuilder()
-                .sslContext(trust)
-                .sslParameters(parameters)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .build();
-    }
-
     /** Reloads the credentials and the server's address. Unreadable files change nothing. */
     synchronized void refresh() {
         RememberingResolver.remember(base.getHost());
+        connection.pool.refreshAddress();
         try {
             ServiceAccountFiles now = ServiceAccountFiles.read(credentials);
-            Connection before = connection;
-            if (!now.equals(before.files)) {
-                boolean sameTrust = now.ca().equals(before.files.ca());
-                // the old client closes after its last call
-                connection = new Connection(now, sameTrust ? before.client : client(now.sslContext()));
+            if (now.ca().equals(connection.files.ca())) {
+                connection = new Connection(now, connection.pool);
+            } else {
+                reconnect(now, now.trust());
             }
             warning = Optional.empty();
         } catch (IOException e) {
@@ -161,75 +151,74 @@ final class ApiServerClient {
         }
         Connection now = connection;
         long mark = reachability.onCallStarted();
-        CompletableFuture<HttpResponse<byte[]>> call;
-        try {
-            calls.incrementAndGet();
-            HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path))
-                    .timeout(callTimeout)
-                    .header("Authorization", "Bearer " + now.files.token())
-                    .header("Accept", "application/json");
-            body.ifPresent(json -> request.header("Content-Type", "application/json")
-                    .POST(HttpRequest.BodyPublishers.ofString(json.toString())));
-            call = now.client.sendAsync(request.build(), head -> {
-                // recorded before the body is read, because an oversized body does not mean an outage
-                reachability.onResponse(head.statusCode());
-                return BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES)
-                        .apply(head);
-            });
-        } catch (RuntimeException e) {
-            call = CompletableFuture.failedFuture(e);
-        }
-        CompletableFuture<HttpResponse<byte[]>> sent = call;
-        // the request's own timeout covers only the headers of the answer
-        return sent.copy()
-                .orTimeout(callTimeout.toMillis() + 500, TimeUnit.MILLISECONDS)
+        calls.incrementAndGet();
+        return attempt(now, path, body)
+                // a pooled connection may have just been closed, and no call changes anything
+                .recover(failure -> failure instanceof HttpClosedException || failure instanceof SocketException
+                        ? attempt(now, path, body)
+                        : Future.failedFuture(failure))
+                .timeout(callTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .toCompletionStage()
+                .toCompletableFuture()
                 .handle((response, failure) -> {
                     permits.release();
                     reachability.onCallEnded(mark);
-                    if (failure != null) {
-                        sent.cancel(true);
-                        if (failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException) {
-                            replace(now.client);
-                        }
-                        return failed(failure);
-                    }
-                    return answer(response);
+                    return failure == null ? response : failed(now.pool, failure);
                 });
     }
 
-    /**
-     * Replaces a client whose call has timed out. The JDK's client sends all calls over one HTTP/2 connection, and
-     * never checks it. If it dies without a reset, the client keeps it until TCP gives up, after a quarter of an hour.
-     * The old client closes after its last call.
-     */
-    private synchronized void replace(HttpClient silent) {
-        if (silent.equals(connection.client)) {
-            connection = new Connection(connection.files, client(silent.sslContext()));
-        }
+    private Future<Response> attempt(Connection now, String path, Optional<JsonNode> body) {
+        return now.pool
+                .request(body.isPresent() ? HttpMethod.POST : HttpMethod.GET, path)
+                .compose(request -> {
+                    request.putHeader("Authorization", "Bearer " + now.files.token())
+                            .putHeader("Accept", "application/json");
+                    return body.map(json -> request.putHeader("Content-Type", "application/json")
+                                    .send(json.toString()))
+                            .orElseGet(request::send)
+                            .compose(head -> {
+                                // recorded before the body is read, because an oversized body does not mean an outage
+                                reachability.onResponse(head.statusCode());
+                                return ApiServerConnections.body(head).compose(bytes -> answer(head, bytes));
+                            });
+                });
     }
 
-    private Response failed(Throwable failure) {
+    private Response failed(ApiServerConnections pool, Throwable failure) {
         failures.incrementAndGet();
         LOG.debug("a call to the API server failed", failure);
+        if (failure instanceof TimeoutException) {
+            replace(pool);
+        } else {
+            pool.refreshAddress();
+        }
         return Response.none(UNREACHABLE);
     }
 
-    private Response answer(HttpResponse<byte[]> response) {
-        try {
-            JsonNode json = JSON.readTree(response.body());
-            return new Response(response.statusCode(), json == null ? JSON.missingNode() : json, date(response), "");
-        } catch (IOException e) {
-            return failed(e);
+    /** Replaces a pool in which a call has timed out, because its other connections may have died without a reset too. */
+    private synchronized void replace(ApiServerConnections silent) {
+        if (silent.equals(connection.pool)) {
+            reconnect(connection.files, silent.trust);
         }
     }
 
-    private static Optional<Instant> date(HttpResponse<?> response) {
+    private void reconnect(ServiceAccountFiles files, TrustManagerFactory trust) {
+        connection.pool.closeAfter(timeout);
+        connection = new Connection(files, new ApiServerConnections(vertx, base, trust));
+    }
+
+    private static Future<Response> answer(HttpClientResponse head, Buffer body) {
         try {
-            return response.headers()
-                    .firstValue("Date")
-                    .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
-        } catch (DateTimeException e) {
-            return Optional.empty();
+            return Future.succeededFuture(
+                    new Response(head.statusCode(), ApiServerJson.read(body.getBytes()), date(head), ""));
+        } catch (IOException e) {
+            return Future.failedFuture(e);
         }
+    }
+
+    private static Optional<Instant> date(HttpClientResponse head) {
+        return Optional.ofNullable(head.getHeader("Date"))
+                .map(DateFormatter::parseHttpDate)
+                .map(Date::toInstant);
     }
 }

@@ -10,6 +10,7 @@ import io.groupmembership.node.access.ExpiringCache;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
 import io.groupmembership.protocol.Names;
+import io.vertx.core.Vertx;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,12 +65,13 @@ public final class KubernetesAuthority implements AccessAuthority {
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
     public KubernetesAuthority(
+            Vertx vertx,
             URI server,
             Path credentials,
             ApiServerTimeout timeout,
             Optional<String> allowedNamespaces,
             LongSupplier clock) {
-        this.server = new ApiServerClient(server, credentials, timeout);
+        this.server = new ApiServerClient(vertx, server, credentials, timeout);
         this.allowedNamespaces = allowedNamespaces;
         this.ownNamespace = ServiceAccountFiles.namespace(credentials);
         namespaces = decisions(clock);

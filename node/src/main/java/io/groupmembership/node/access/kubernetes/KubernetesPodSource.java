@@ -1,6 +1,7 @@
 package io.groupmembership.node.access.kubernetes;
 
 import io.groupmembership.node.access.PodSource;
+import io.vertx.core.Vertx;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,8 +47,8 @@ public final class KubernetesPodSource implements PodSource {
      * @throws io.groupmembership.node.access.PolicyReader.PolicyException if the credentials can't be read
      */
     public KubernetesPodSource(
-            URI server, Path credentials, ApiServerTimeout timeout, boolean required, LongSupplier clock) {
-        this.server = new ApiServerClient(server, credentials, timeout);
+            Vertx vertx, URI server, Path credentials, ApiServerTimeout timeout, boolean required, LongSupplier clock) {
+        this.server = new ApiServerClient(vertx, server, credentials, timeout);
         this.required = required;
         this.clock = clock;
         this.backoffUntilNanos = clock.getAsLong();

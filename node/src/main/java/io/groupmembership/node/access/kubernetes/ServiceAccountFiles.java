@@ -9,7 +9,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -34,7 +33,7 @@ record ServiceAccountFiles(String token, String ca) {
     }
 
     /** Trusts only these certificate authorities. */
-    SSLContext sslContext() throws IOException {
+    TrustManagerFactory trust() throws IOException {
         try {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
@@ -48,9 +47,7 @@ record ServiceAccountFiles(String token, String ca) {
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, factory.getTrustManagers(), null);
-            return context;
+            return factory;
         } catch (GeneralSecurityException e) {
             throw new IOException("ca.crt can't be used: " + e.getMessage(), e);
         }

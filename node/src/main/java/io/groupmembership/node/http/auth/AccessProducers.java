@@ -37,7 +37,7 @@ public class AccessProducers {
 
     @Produces
     @Singleton
-    AccessControl control(NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
+    AccessControl control(Vertx vertx, NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
         AccessMode mode = AccessMode.of(settings);
         Optional<AccessAuthority> authority = switch (mode) {
             case OPEN -> Optional.empty();
@@ -47,7 +47,7 @@ public class AccessProducers {
                         settings.policyFile()
                                 .orElseThrow(() -> new PolicyException("gm.access=policy requires gm.policy-file")),
                         settings.dataDir().resolve(VolumeIdentity.POLICY_FILE_NAME)));
-            case KUBERNETES -> Optional.of(kubernetes(settings, timeout, metrics));
+            case KUBERNETES -> Optional.of(kubernetes(vertx, settings, timeout, metrics));
         };
         if (!mode.hasRules()) {
             return AccessControl.withoutRateLimits(authority);
@@ -85,8 +85,9 @@ public class AccessProducers {
     }
 
     private static KubernetesAuthority kubernetes(
-            NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
+            Vertx vertx, NodeSettings settings, ApiServerTimeout timeout, MeterRegistry metrics) {
         KubernetesAuthority kubernetes = new KubernetesAuthority(
+                vertx,
                 url(settings.kubernetesUrl()),
                 settings.kubernetesCredentials(),
                 timeout,
@@ -104,13 +105,18 @@ public class AccessProducers {
     /** Nodes look up members' pods even if access is open, provided that they have a service account. */
     @Produces
     @Singleton
-    PodSource pods(NodeSettings settings, ApiServerTimeout timeout) {
+    PodSource pods(Vertx vertx, NodeSettings settings, ApiServerTimeout timeout) {
         boolean needed = AccessMode.of(settings) == AccessMode.KUBERNETES;
         if (!needed && !Files.isReadable(settings.kubernetesCredentials().resolve("token"))) {
             return PodSource.NONE;
         }
         return new KubernetesPodSource(
-                url(settings.kubernetesUrl()), settings.kubernetesCredentials(), timeout, needed, System::nanoTime);
+                vertx,
+                url(settings.kubernetesUrl()),
+                settings.kubernetesCredentials(),
+                timeout,
+                needed,
+                System::nanoTime);
     }
 
     private static URI url(String text) {

@@ -8,6 +8,7 @@ import io.groupmembership.node.access.Authentication;
 import io.groupmembership.node.access.Caller;
 import io.groupmembership.node.access.PodSource.PodIdentity;
 import io.groupmembership.node.access.ResourceAttributes;
+import io.vertx.core.Vertx;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesAuthorityTest {
     private static final ResourceAttributes READ = new ResourceAttributes("get", "groups", "shop", "orders");
 
+    private final Vertx vertx = Vertx.vertx();
+
     @TempDir
     Path directory;
 
@@ -33,6 +36,7 @@ class KubernetesAuthorityTest {
     void start() throws Exception {
         server = new FakeApiServer(directory.resolve("credentials"));
         authority = new KubernetesAuthority(
+                vertx,
                 URI.create(server.url()),
                 server.credentials(),
                 FakeApiServer.TIMEOUT,
@@ -42,6 +46,7 @@ class KubernetesAuthorityTest {
 
     @AfterEach
     void stop() {
+        vertx.close();
         server.close();
     }
 
@@ -95,6 +100,7 @@ class KubernetesAuthorityTest {
         server.fault = 500;
         assertThat(authority.decideOnNamespace("other").join()).isInstanceOf(AccessDecision.Unknown.class);
         assertThat(new KubernetesAuthority(
+                                vertx,
                                 URI.create(server.url()),
                                 server.credentials(),
                                 FakeApiServer.TIMEOUT,
@@ -154,7 +160,12 @@ class KubernetesAuthorityTest {
     void aServerOfAnotherAuthorityIsNotBelieved() throws Exception {
         try (FakeApiServer other = new FakeApiServer(directory.resolve("other"))) {
             KubernetesAuthority deceived = new KubernetesAuthority(
-                    URI.create(other.url()), server.credentials(), FakeApiServer.TIMEOUT, Optional.empty(), () -> now);
+                    vertx,
+                    URI.create(other.url()),
+                    server.credentials(),
+                    FakeApiServer.TIMEOUT,
+                    Optional.empty(),
+                    () -> now);
 
             assertThat(deceived.authenticate("x.ci.x").join()).isInstanceOf(Authentication.Unknown.class);
             assertThat(other.reviews).hasValue(0);

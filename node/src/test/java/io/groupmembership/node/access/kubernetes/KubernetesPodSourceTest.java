@@ -3,6 +3,7 @@ package io.groupmembership.node.access.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.groupmembership.node.access.PodSource.PodLookup;
+import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node with open access, which may run where no API server can be reached. */
 class KubernetesPodSourceTest {
+    private final Vertx vertx = Vertx.vertx();
+
     @TempDir
     Path directory;
 
@@ -27,6 +30,7 @@ class KubernetesPodSourceTest {
     void start() throws Exception {
         server = new FakeApiServer(directory.resolve("credentials"));
         pods = new KubernetesPodSource(
+                vertx,
                 URI.create(server.url()),
                 server.credentials(),
                 FakeApiServer.TIMEOUT,
@@ -36,6 +40,7 @@ class KubernetesPodSourceTest {
 
     @AfterEach
     void stop() {
+        vertx.close();
         server.close();
     }
 
@@ -89,7 +94,7 @@ class KubernetesPodSourceTest {
         assertThat(KubernetesPodSource.serverTime(Optional.of(own.plusSeconds(600)), own))
                 .isEqualTo(own.plusSeconds(600));
         assertThat(KubernetesPodSource.serverTime(Optional.empty(), own)).isEqualTo(own.plusSeconds(5));
-        assertThat(new ApiServerClient(URI.create(server.url()), server.credentials(), FakeApiServer.TIMEOUT)
+        assertThat(new ApiServerClient(vertx, URI.create(server.url()), server.credentials(), FakeApiServer.TIMEOUT)
                         .get("/api/v1/namespaces/shop/pods/pod-1")
                         .join()
                         .date())
