@@ -79,7 +79,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
     private final SnapshotStorage storage = new SnapshotStorage();
     private final long logBytes;
     private final Snapshotter snapshotter;
-    private final CommitNotificationPolicy urgency = new CommitNotificationPolicy(System.nanoTime());
+    private final CommitNotificationPolicy urgency = new CommitNotificationPolicy();
     private final LargeEntryQueue largeEntries = new LargeEntryQueue();
     private volatile @Nullable StorageFlusher flusher;
 
@@ -260,7 +260,6 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
                 .setLogData(stamped);
         try {
             LogEntry entry = EntryCodec.decode(stamped.toByteArray());
-            urgency.onAppend(entry.batch(), System.nanoTime());
             return transaction.setStateMachineContext(entry).build();
         } catch (CorruptDataException e) {
             TransactionContext refused = transaction.build();
@@ -276,6 +275,7 @@ public final class MembershipStateMachine extends BaseStateMachine implements Tr
         LogEntry entry = transaction.getStateMachineContext() instanceof LogEntry decoded
                 ? decoded
                 : EntryCodec.decode(data.toByteArray());
+        urgency.onCommit(entry.batch(), logEntry.getIndex());
         List<Result> results = holder.apply(entry, logEntry.getIndex());
         updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
         snapshotter.onApplied(data.size());

@@ -5,25 +5,17 @@ import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks whether a leader must notify its followers of commits at once. Watchers and monitors wait for every change of
- * a group. But readers of a key ask the leader first, and its watchers can wait a few milliseconds. So while only keys
- * are written and nobody reads, the new commit index can travel with the next entry, which saves half of the messages.
+ * Tracks the commits of which a leader must notify its followers at once. Watchers and monitors wait for every change
+ * of a group. But readers of a key ask the leader first, and its watchers can wait a moment. So while only keys are
+ * written and nobody reads, the new commit index can travel with the next entry, which saves half of the messages.
  * Thread-safe.
  */
 public final class CommitNotificationPolicy {
-    /**
-     * How long commits stay urgent: longer than most commits take, and much shorter than the time between two ticks.
-     */
-    static final long URGENT_NANOS = 20_000_000;
-
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private volatile long untilNanos;
-
-    public CommitNotificationPolicy(long nowNanos) {
-        untilNanos = nowNanos;
-    }
+    private final AtomicLong urgentIndex = new AtomicLong(-1);
 
     /** The listener runs when commits become urgent, and must return at once. */
     void addListener(Runnable listener) {
@@ -34,16 +26,15 @@ public final class CommitNotificationPolicy {
         listeners.remove(listener);
     }
 
-    boolean isUrgent(long nowNanos) {
-        return nowNanos - untilNanos < 0;
+    /** Whether somebody waits for a later commit than the one of which a follower was notified. */
+    boolean isUrgent(long notifiedIndex) {
+        return urgentIndex.get() > notifiedIndex;
     }
 
-    /**
-     * Makes commits urgent unless the batch only writes keys. An empty batch is a barrier for reads, so it is urgent.
-     */
-    public void onAppend(Batch batch, long nowNanos) {
+    /** Makes a commit urgent unless its batch only writes keys. An empty batch is a barrier for reads, so it is urgent. */
+    public void onCommit(Batch batch, long index) {
         if (batch.requests().isEmpty() || !batch.requests().stream().allMatch(CommitNotificationPolicy::changesKey)) {
-            raise(nowNanos);
+            raise(index);
         }
     }
 
@@ -53,11 +44,9 @@ public final class CommitNotificationPolicy {
                 || request.command() instanceof Command.IfOwner;
     }
 
-    /** Makes commits urgent, because somebody is about to wait for one. */
-    void raise(long nowNanos) {
-        boolean was = isUrgent(nowNanos);
-        untilNanos = nowNanos + URGENT_NANOS;
-        if (!was) {
+    /** Makes the commits up to an index urgent, because somebody waits for them. */
+    void raise(long index) {
+        if (urgentIndex.getAndAccumulate(index, Math::max) < index) {
             listeners.forEach(Runnable::run);
         }
     }

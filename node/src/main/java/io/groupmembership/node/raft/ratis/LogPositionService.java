@@ -58,7 +58,7 @@ public final class LogPositionService {
                     counted = Optional.of(node.reachability());
                     node.reachability().onStreamOpened();
                 }
-                node.urgency().raise(System.nanoTime());
+                node.urgency().raise(division.getRaftLog().getNextIndex() - 1);
                 answers.onNext(node.position(division).encode());
             } catch (IOException | RuntimeException e) {
                 answers.onError(Status.UNAVAILABLE

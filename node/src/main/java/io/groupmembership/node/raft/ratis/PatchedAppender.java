@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In Ratis 3.3.1, the commit index is sent with the next entry, or else with the next heartbeat. In a quiet cluster,
  * a follower would therefore see a change, and serve a read, up to half an election timeout late. (Ratis's appenders do
  * wake up for a commit, but send an empty request only if a heartbeat is due; and a signal that arrives while they are
- * busy is lost.) Commits without {@link CommitNotificationPolicy} wait a few milliseconds for the next entry.
+ * busy is lost.) Commits without {@link CommitNotificationPolicy} wait a moment for the next entry.
  *
  * <p>While a large entry fills the connection for entries, it sends only heartbeats. Ratis would wait with the next
  * entry, and send none. On a slow link, that lasts long enough for an election.
@@ -41,7 +41,7 @@ final class PatchedAppender extends GrpcLogAppender {
     private static final long LINGER_MILLIS = 5;
 
     /** How long after an entry was sent its commit index may wait to travel with the next entry. */
-    private static final long COMMIT_DELAY_MILLIS = 5;
+    private static final long COMMIT_DELAY_MILLIS = 50;
 
     private final SnapshotSender snapshots = new SnapshotSender(this);
     private final LostReplyDetector lostReply = new LostReplyDetector();
@@ -52,8 +52,8 @@ final class PatchedAppender extends GrpcLogAppender {
      * work once more after clearing it.
      */
     private volatile boolean delayingCommit;
-    /** Used by the appender's thread only. */
-    private long lastCommitSent = -1;
+    /** Only the appender's thread changes this. */
+    private volatile long lastCommitSent = -1;
 
     /** Whether the follower gets only heartbeats, because it needs a snapshot. Used by the appender's thread only. */
     private boolean needsSnapshot;
@@ -113,7 +113,7 @@ final class PatchedAppender extends GrpcLogAppender {
     }
 
     private boolean isDelayingCommit() {
-        return delayingCommit && !urgency.isUrgent(System.nanoTime());
+        return delayingCommit && !urgency.isUrgent(lastCommitSent);
     }
 
     private PatchedServerRpc peers() {
@@ -148,7 +148,7 @@ final class PatchedAppender extends GrpcLogAppender {
         if (heartbeat || shouldSendAppendEntries()) {
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
             if (request != null && request.getEntriesCount() > 0) {
-                delayingCommit = !urgency.isUrgent(System.nanoTime());
+                delayingCommit = true;
             }
             return request;
         }

@@ -18,10 +18,10 @@ class CommitNotificationPolicyTest {
     private static final Command DELETE = new Command.KvDelete("default/a", new KvCondition.Always());
     private static final Command LEAVE = new Command.Leave(new GroupKey("default", "web"), "a", OptionalLong.empty());
 
-    private final CommitNotificationPolicy urgency = new CommitNotificationPolicy(0);
+    private final CommitNotificationPolicy urgency = new CommitNotificationPolicy();
 
-    private void append(Command... commands) {
-        urgency.onAppend(
+    private void commit(Command... commands) {
+        urgency.onCommit(
                 new Batch(
                         1,
                         1,
@@ -29,27 +29,27 @@ class CommitNotificationPolicyTest {
                         Stream.of(commands)
                                 .map(each -> new CommandRequest(Optional.empty(), each))
                                 .toList()),
-                0);
+                7);
     }
 
     @Test
     void changesOfKeysAreNotUrgent() {
-        append(PUT, DELETE);
+        commit(PUT, DELETE);
 
         assertThat(urgency.isUrgent(0)).isFalse();
     }
 
     @Test
-    void aChangeOfAGroupAmongThemIsUrgentForAWhile() {
-        append(PUT, LEAVE, DELETE);
+    void aChangeOfAGroupAmongThemIsUrgentUntilTheFollowerIsNotified() {
+        commit(PUT, LEAVE, DELETE);
 
-        assertThat(urgency.isUrgent(CommitNotificationPolicy.URGENT_NANOS - 1)).isTrue();
-        assertThat(urgency.isUrgent(CommitNotificationPolicy.URGENT_NANOS)).isFalse();
+        assertThat(urgency.isUrgent(6)).isTrue();
+        assertThat(urgency.isUrgent(7)).isFalse();
     }
 
     @Test
     void aBarrierIsUrgent() {
-        append();
+        commit();
 
         assertThat(urgency.isUrgent(0)).isTrue();
     }
@@ -60,15 +60,16 @@ class CommitNotificationPolicyTest {
         Runnable listener = heard::incrementAndGet;
         urgency.addListener(listener);
 
-        urgency.raise(0);
         urgency.raise(1);
+        urgency.raise(1);
+        urgency.raise(0);
         assertThat(heard).hasValue(1);
 
-        urgency.raise(1 + CommitNotificationPolicy.URGENT_NANOS);
+        urgency.raise(2);
         assertThat(heard).hasValue(2);
 
         urgency.removeListener(listener);
-        urgency.raise(10 * CommitNotificationPolicy.URGENT_NANOS);
+        urgency.raise(3);
         assertThat(heard).hasValue(2);
     }
 }

@@ -33,9 +33,9 @@ class PatchedAppenderTest {
             Object openStream = await().until(() -> stream.get(appender), Objects::nonNull);
             cluster.stop(leader);
             assertThat(division.getRaftLog().isOpened()).isFalse();
-            await().until(() -> !TransportHooks.of(division).urgency().isUrgent(System.nanoTime()));
             // as if the leader had sent an entry just before it stopped, and the stream had not ended yet
             accessible(PatchedAppender.class.getDeclaredField("delayingCommit")).set(appender, true);
+            accessible(PatchedAppender.class.getDeclaredField("lastCommitSent")).set(appender, Long.MAX_VALUE);
             stream.set(appender, openStream);
 
             assertThatCode(appender::notifyLogAppender).doesNotThrowAnyException();
