@@ -14,7 +14,7 @@ import (
 
 // timeLonePuts writes one value at a time over TLS, to each of the servers of gm or etcd in turn. It prints the time of a
 // put in milliseconds: for the first 150 puts, and for 600 after 20 s of writing. Both are means, which unlike medians
-// include the pauses that a CPU quota causes.
+// include the pauses that a CPU quota causes. The first line appears just before those 600 puts.
 func timeLonePuts(system, ca string, servers []string) error {
 	trust, err := transport.TLSInfo{TrustedCAFile: ca}.ClientConfig()
 	if err != nil {
@@ -45,9 +45,10 @@ func timeLonePuts(system, ca string, servers []string) error {
 	for err == nil && time.Since(began) < 20*time.Second {
 		meanMillis(len(writers))
 	}
+	fmt.Println(first)
 	later := meanMillis(600)
 	if err == nil {
-		fmt.Println(first, later)
+		fmt.Println(later)
 	}
 	return err
 }

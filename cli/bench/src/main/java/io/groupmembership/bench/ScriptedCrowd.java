@@ -27,8 +27,8 @@ import java.util.function.Function;
 
 /**
  * Runs agents with TLS for the overload rig: {@code ScriptedCrowd URLS CA_FILE TOKEN_DIRECTORY [pods]}. With {@code pods},
- * each joins as a pod whose uid is its name. It calls the agent's internal classes, so it works only with an agent whose
- * classes have the same names.
+ * each joins as a pod whose uid is its name, and knows one URL, as a sidecar knows only the Service. It calls the agent's
+ * internal classes, so it works only with an agent whose classes have the same names.
  *
  * <p>Each line of input is {@code COMMAND COUNT SECONDS}. {@code add} and {@code replace} spread so many members over
  * that time, however slow the nodes are. {@code join} starts one whenever another has joined. The answer to each line
@@ -68,8 +68,11 @@ public final class ScriptedCrowd {
         Path tokens = Path.of(arguments[2]);
         try (HeartbeatResponder heartbeats =
                 new HeartbeatResponder(URI.create(arguments[0].split(",", 2)[0]))) {
+            boolean arePods = arguments.length > 3;
+            Function<String, List<ServerUrl>> servers =
+                    id -> arePods ? List.of(urls.get(Math.floorMod(id.hashCode(), urls.size()))) : urls;
             ScriptedCrowd crowd =
-                    new ScriptedCrowd(id -> nodes(urls, trust, tokens.resolve(id)), heartbeats, arguments.length > 3);
+                    new ScriptedCrowd(id -> nodes(servers.apply(id), trust, tokens.resolve(id)), heartbeats, arePods);
             for (String line = IO.readln(); line != null; line = IO.readln()) {
                 String[] words = line.split(" ", -1);
                 IO.println(

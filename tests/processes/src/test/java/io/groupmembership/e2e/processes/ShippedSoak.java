@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures nodes as they are shipped: cold, with the contents of their images, TLS and Kubernetes access. This build,
- * 0.4.0 and etcd take turns, and the medians are printed. It fails if two copies of a command overlap, or if leaders
+ * 0.6.0 and etcd take turns, and the medians are printed. It fails if two copies of a command overlap, or if leaders
  * don't run again with this build.
  */
 @ExtendWith(StartedResources.class)
@@ -38,6 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ShippedSoak {
     private static final int ROUNDS = Integer.getInteger("gm.rounds", 3);
     private static final String PEERS = System.getProperty("gm.peers", "");
+    /** As many as the load tool writes at the end. */
+    private static final int LATER_PUTS = 600;
+
     private static final int MILLICORES = 300;
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
     private static final Duration LEASE = Duration.ofSeconds(15);
@@ -133,12 +136,12 @@ class ShippedSoak {
         takeTurns(
                 build -> {
                     try (OverloadRig rig = rig(build, 5_000)) {
-                        join(build.name, rig.crowd, 5_000, rig.pids());
+                        joinMany(build.name, rig.crowd, rig.pids());
                         recordRest(build.name, rig.pids());
                         assertRecovers(build, rig);
                     }
                 },
-                rig -> join("etcd", rig.crowd, 5_000, rig.pids()));
+                rig -> joinMany("etcd", rig.crowd, rig.pids()));
     }
 
     @Test
@@ -167,12 +170,12 @@ class ShippedSoak {
                 build -> {
                     try (OverloadRig rig = rig(build, 0)) {
                         rig.limit(MILLICORES);
-                        putAlone(build.name, rig.ca(), rig.urls());
+                        putAlone(build.name, rig.ca(), rig.urls(), rig.pids());
                     }
                 },
                 rig -> {
                     rig.limit(MILLICORES);
-                    putAlone("etcd", rig.ca(), rig.urls());
+                    putAlone("etcd", rig.ca(), rig.urls(), rig.pids());
                 });
     }
 
@@ -194,15 +197,21 @@ class ShippedSoak {
         });
     }
 
+    private void joinMany(String system, CrowdProcess crowd, List<Long> nodes) throws IOException {
+        join(system, crowd, 1_000, nodes);
+        join(system, crowd, 4_000, nodes);
+    }
+
     private void join(String system, CrowdProcess crowd, int pods, List<Long> nodes) throws IOException {
         Instant begun = Instant.now();
         double before = cpuMillis(nodes);
         List<Long> loadTool = List.of(crowd.process().pid());
         double loadToolBefore = cpuMillis(loadTool);
-        assertThat(crowd.join(pods).joins()).isEqualTo(pods);
+        int earlier = crowd.counts().joins();
+        assertThat(crowd.join(pods).joins()).isEqualTo(earlier + pods);
         record(system, "seconds until " + pods + " have joined", secondsSince(begun));
-        record(system, "CPU ms of all nodes for each", (cpuMillis(nodes) - before) / pods);
-        record(system, "CPU ms of the load tool for each", (cpuMillis(loadTool) - loadToolBefore) / pods);
+        record(system, "CPU ms of all nodes for each of " + pods, (cpuMillis(nodes) - before) / pods);
+        record(system, "CPU ms of the load tool for each of " + pods, (cpuMillis(loadTool) - loadToolBefore) / pods);
     }
 
     private void recordRest(String system, List<Long> nodes) throws InterruptedException {
@@ -220,17 +229,19 @@ class ShippedSoak {
         record(system, "leases lost", crowd.counts().lostLeases() - before.lostLeases());
     }
 
-    private void putAlone(String system, Path ca, List<String> urls) throws Exception {
+    private void putAlone(String system, Path ca, List<String> urls, List<Long> nodes) throws Exception {
         Process writer = new ProcessBuilder(
                         Stream.concat(Stream.of(PEERS, "lone-puts", system, ca.toString()), urls.stream())
                                 .toList())
                 .redirectErrorStream(true)
                 .start();
-        String output = writer.inputReader().readAllAsString();
-        assertThat(writer.waitFor()).as(output).isZero();
-        String[] millis = output.split(" ", 2);
-        record(system, "ms for each of the first lone puts", Double.parseDouble(millis[0]));
-        record(system, "ms for a lone put after 20 s", Double.parseDouble(millis[1]));
+        String first = writer.inputReader().readLine();
+        double before = cpuMillis(nodes);
+        String later = writer.inputReader().readAllAsString();
+        assertThat(writer.waitFor()).as(first + later).isZero();
+        record(system, "CPU ms of all nodes for a lone put after 20 s", (cpuMillis(nodes) - before) / LATER_PUTS);
+        record(system, "ms for each of the first lone puts", Double.parseDouble(first));
+        record(system, "ms for a lone put after 20 s", Double.parseDouble(later));
     }
 
     private static void assertRecovers(Build build, OverloadRig rig) throws IOException {
