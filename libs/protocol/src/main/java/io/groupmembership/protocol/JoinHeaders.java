@@ -19,5 +19,8 @@ public final class JoinHeaders {
     /** In a request, with the value {@code true}: the agent's last membership was drained, so this one is too. */
     public static final String DRAINED = "Gm-Drained";
 
+    /** In a request, with the value {@code true}: if the member is idle, the answer should have its state. */
+    public static final String IDLE_STATE = "Gm-Idle-State";
+
     private JoinHeaders() {}
 }

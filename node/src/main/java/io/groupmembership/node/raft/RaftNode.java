@@ -627,6 +627,12 @@ public final class RaftNode implements Replica {
         return parts == null ? notStarted() : parts.reads.barrier();
     }
 
+    @Override
+    public CompletableFuture<Void> ownWritesApplied() {
+        ServerParts parts = running;
+        return parts == null ? notStarted() : holder.whenApplied(parts.commit.answeredIndex());
+    }
+
     private static <T> CompletableFuture<T> notStarted() {
         return CompletableFuture.failedFuture(new UnavailableException("this node is starting", false));
     }

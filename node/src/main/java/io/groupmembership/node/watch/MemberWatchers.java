@@ -1,9 +1,7 @@
 package io.groupmembership.node.watch;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.groupmembership.membership.GroupKey;
 import io.groupmembership.membership.Member;
-import io.groupmembership.membership.availability.GroupDiagnosis;
 import io.groupmembership.membership.state.MembershipState;
 import io.groupmembership.node.http.ShutdownSignal;
 import io.groupmembership.node.http.memory.EncodedBody;
@@ -23,7 +21,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -95,9 +92,6 @@ class MemberWatchers implements StateListener {
 
     /** @param isLast whether the member has left, so that this event ends the stream */
     private record Event(String type, Object data, boolean isLast) {}
-
-    /** @param metadata what the agent sends with its next join */
-    record OwnEvent(@JsonUnwrapped OwnState state, @Nullable Map<String, String> metadata) {}
 
     MemberWatchers(Replica replica, WatchStats stats, ShutdownSignal shutdown) {
         this.replica = replica;
@@ -190,19 +184,9 @@ class MemberWatchers implements StateListener {
                             () -> Problems.notFound("not-a-member", "the group has no member with this incarnation"));
         }
         UUID instance = watcher.instance.get();
-        OwnEvent own = replica.read(state -> new OwnEvent(
-                state.ownState(watcher.group, watcher.memberId, watcher.incarnation, instance),
-                state.metadataForRejoin(watcher.group, watcher.memberId, instance)
-                        .map(MemberWatchers::withoutFailure)
-                        .orElse(null)));
+        OwnEvent own = replica.read(
+                state -> OwnEvent.of(state, watcher.group, watcher.memberId, watcher.incarnation, instance));
         return new Event(OwnState.EVENT, own, own.state().shards() == null);
-    }
-
-    /** The mark of failed work belongs to one membership. */
-    private static Map<String, String> withoutFailure(Map<String, String> metadata) {
-        Map<String, String> rest = new TreeMap<>(metadata);
-        rest.remove(GroupDiagnosis.FAILED_TOKEN);
-        return rest;
     }
 
     private void serve(MemberWatcher watcher) {

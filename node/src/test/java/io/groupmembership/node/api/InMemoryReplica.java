@@ -160,6 +160,11 @@ public class InMemoryReplica implements Replica, RaftAdministration {
                 .orElseGet(() -> CompletableFuture.runAsync(() -> {}, log));
     }
 
+    @Override
+    public CompletableFuture<Void> ownWritesApplied() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     private Optional<RuntimeException> failure() {
         return switch (mood) {
             case WORKING -> Optional.empty();

@@ -4,6 +4,7 @@ import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.equalTo;
+import static org.hamcrest.Matchers.nullValue;
 
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
@@ -14,10 +15,13 @@ import io.groupmembership.node.api.InMemoryNode;
 import io.groupmembership.node.api.InMemoryReplica;
 import io.groupmembership.node.watch.EventClient.Stream;
 import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.JoinHeaders;
 import io.groupmembership.protocol.lease.OwnState;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.RestAssured;
+import io.restassured.path.json.JsonPath;
+import io.restassured.response.ValidatableResponse;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
@@ -82,6 +86,45 @@ class OwnStateApiTest {
         await().until(() -> stream.ended);
         assertThat(stream.events.getLast().data()).startsWith("{\"view\":5,\"incarnation\":0,\"reason\":\"left\"");
         assertThat(stream.types()).containsOnly("member");
+    }
+
+    @Test
+    void theAnswerToAJoinHasTheStateOfAnIdleMemberIfItsAgentAsks() {
+        joinOverHttp("leader", true).body("state", nullValue());
+        joinOverHttp("next", true).body("state", nullValue());
+        joinOverHttp("older", false).body("state", nullValue());
+
+        JsonPath answer = joinOverHttp("idle", true).extract().jsonPath();
+
+        assertThat(answer.getString("heartbeat.key")).isNotEmpty();
+        assertThat(answer.getMap("state"))
+                .containsEntry("incarnation", answer.getInt("incarnation"))
+                .containsEntry("view", 4)
+                .containsEntry("idle", true)
+                .containsEntry("metadata", Map.of("zone", "a"))
+                .containsKey("shards");
+    }
+
+    private ValidatableResponse joinOverHttp(String memberId, boolean asksForState) {
+        return RestAssured.given()
+                .headers(asksForState ? Map.of(JoinHeaders.IDLE_STATE, "true") : Map.of())
+                .contentType("application/json")
+                .body(Map.of(
+                        "memberId",
+                        memberId,
+                        "address",
+                        "127.0.0.1:9",
+                        "heartbeat",
+                        "udp",
+                        "heartbeatAddress",
+                        "127.0.0.1:9",
+                        "instance",
+                        UUID.randomUUID(),
+                        "metadata",
+                        Map.of("zone", "a")))
+                .post("/v1/namespaces/default/groups/" + group.name() + "/members")
+                .then()
+                .statusCode(201);
     }
 
     @Test

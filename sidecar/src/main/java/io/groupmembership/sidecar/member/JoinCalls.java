@@ -7,10 +7,12 @@ import io.groupmembership.protocol.PodRun;
 import io.groupmembership.protocol.api.JoinRequest;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.cluster.ClusterJson;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
+import io.groupmembership.sidecar.cluster.OwnStateJson;
 import io.groupmembership.sidecar.rules.membership.AnnouncedAddresses;
 import io.groupmembership.sidecar.rules.membership.JoinStage;
 import io.groupmembership.sidecar.rules.membership.LifecycleAction;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +77,7 @@ final class JoinCalls {
             requestedNanos = join.requestedNanos();
             requestedSeconds = System.currentTimeMillis() / 1_000;
         }
-        NodeRequest request = request(join, requestedSeconds);
+        NodeRequest request = request(join, requestedSeconds).with(JoinHeaders.IDLE_STATE, "true");
         if (state.settings().whileLeader().isPresent()) {
             request = request.with(JoinHeaders.WHILE_LEADER, "true");
         }
@@ -90,7 +93,9 @@ final class JoinCalls {
             int status = call.status();
             if (status == 200 || status == 201) {
                 JoinResponse membership = ClusterJson.joinResponse(answer);
-                state.update(_ -> joinStage.onAccepted(membership, status == 201));
+                answer.reset();
+                Optional<OwnState> own = OwnStateJson.ofJoin(answer, this::onMetadata);
+                state.update(_ -> joinStage.onAccepted(membership, own, status == 201));
                 return false;
             }
             Problem problem = ClusterJson.problem(status, answer);

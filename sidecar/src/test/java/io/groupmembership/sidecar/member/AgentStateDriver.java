@@ -76,7 +76,7 @@ public final class AgentStateDriver {
                 case LifecycleAction.ProbeApplication _ -> agent.lifecycle().onApplicationProbed(Optional.empty());
                 case LifecycleAction.ChooseAddress choose -> choose.joinStage().onAddressChosen(ADDRESSES);
                 case LifecycleAction.Join join -> {
-                    join.joinStage().onAccepted(answer, true);
+                    join.joinStage().onAccepted(answer, Optional.empty(), true);
                     joined = true;
                 }
                 case LifecycleAction.Watch request -> {

@@ -41,6 +41,7 @@ final class AgentCalls {
     private static final long JOIN_NANOS = 10 * World.SECOND;
     private static final long REQUEST_NANOS = 2 * World.SECOND;
 
+    private static final long APPLY_NANOS = 500 * World.MILLI;
     private static final int MAX_HASTY_MOVES = 5;
 
     /** The HTTP status of a request that the node does not put into the log. */
@@ -50,7 +51,11 @@ final class AgentCalls {
     private static final int FULL = 507;
 
     /** @param status 0 if no answer came */
-    private record Reply(int status, Optional<Result> result, boolean wasConnected) {}
+    private record Reply(int status, Optional<Result> result, boolean wasConnected, Optional<OwnState> state) {
+        Reply(int status, Optional<Result> result, boolean wasConnected) {
+            this(status, result, wasConnected, Optional.empty());
+        }
+    }
 
     private final Simulation simulation;
     private final World world;
@@ -182,13 +187,32 @@ final class AgentCalls {
                 at.availability.beforeHandover(
                         command,
                         () -> agent.serve(
-                                at,
-                                command,
-                                result -> back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true))));
+                                at, command, result -> answer(at, command, result, world.now() + APPLY_NANOS, back)));
             } else {
                 back.accept(new Reply(UNAVAILABLE, Optional.empty(), true));
             }
         });
+    }
+
+    /** Agents of 0.6.0 ask for no state with the answer to a join, and its nodes send none. Some seeds have such nodes. */
+    private void answer(Node at, Command command, Optional<Result> result, long untilNanos, Consumer<Reply> back) {
+        boolean isOlderNode = simulation.plan.seed() % 4 == 3 && at.place % 2 == 0;
+        Optional<OwnState> state = Optional.empty();
+        if (simulation.plan.checksLiveness()
+                && !agent.isReleased
+                && !isOlderNode
+                && command instanceof Command.Join join
+                && result.orElse(null) instanceof Result.Joins(List<Result> results)
+                && results.getFirst() instanceof Result.Joined in) {
+            if (at.state.viewNumber(agent.group) < in.view() && world.now() < untilNanos) {
+                world.timer(at, world.now() + World.MILLI, () -> answer(at, command, result, untilNanos, back));
+                return;
+            }
+            UUID instance = join.joiners().getFirst().spec().instance().orElseThrow();
+            state = Optional.of(at.state.ownState(agent.group, agent.memberId, in.incarnation(), instance))
+                    .filter(OwnState::idle);
+        }
+        back.accept(new Reply(result.isEmpty() ? NOT_YET : 200, result, true, state));
     }
 
     /** An earlier attempt may wait in the socket of a paused node. */
@@ -300,7 +324,7 @@ final class AgentCalls {
                     .orElse(null)) {
                 case Result.Joined in -> {
                     simulation.checks.onJoinAnswered(in.incarnation(), Objects.requireNonNull(request.instance()));
-                    accept(joining, in);
+                    accept(joining, in, reply.state);
                     yield false;
                 }
                 case Result.Revoked _ -> refuse(joining, 202, null);
@@ -316,7 +340,7 @@ final class AgentCalls {
         }));
     }
 
-    private void accept(JoinStage joining, Result.Joined in) {
+    private void accept(JoinStage joining, Result.Joined in, Optional<OwnState> state) {
         joining.onAccepted(
                 new JoinResponse(
                         agent.group.namespace(),
@@ -331,7 +355,10 @@ final class AgentCalls {
                                 node.state.policy(agent.group).outlasts()),
                         // simulated datagrams need no key
                         new JoinResponse.Heartbeat("", null, null)),
+                state,
                 in.created());
+        // other joins keep the schedules that they had
+        state.ifPresent(_ -> agent.replayEarlyPing());
     }
 
     private static boolean refuse(JoinStage joining, int status, @Nullable Long living) {

@@ -57,6 +57,7 @@ class Client extends Actor {
     private int joinAttempt;
     private final long[] lastAcks = new long[SeatHeartbeats.LAST_SEAT + 1];
     private long quietNanos;
+    private Runnable earlyPing = () -> {};
 
     Client(Simulation simulation, int place, long number, GroupKey group, String memberId, Clock clock) {
         super(place, clock);
@@ -260,12 +261,21 @@ class Client extends Actor {
         if (drops(from)) {
             return;
         }
+        if (from.incarnation() > heartbeat.incarnation()) {
+            earlyPing = () -> onPing(from, sequence, repeatNanos, hint);
+        }
         long ack = seatOf(from).pinged(from.incarnation(), from.epoch(), sequence, repeatNanos, clockNow());
         acknowledge(from, ack, sequence);
         if (ack != MemberHeartbeat.NONE) {
             onPingAnswered(from.incarnation(), hint, 5 * repeatNanos);
         }
         simulation.checks.checkStaysFenced(this);
+    }
+
+    /** Handles the latest ping that came before the answer to the join. */
+    void replayEarlyPing() {
+        world.timer(this, world.now(), earlyPing);
+        earlyPing = () -> {};
     }
 
     private void acknowledge(Address to, long ack, long ping) {

@@ -60,6 +60,62 @@ class IdleSimulationTest {
     }
 
     @Test
+    void anIdleNewcomerOpensNoStream() {
+        Group group = new Group(Parts.PRODUCTION);
+
+        List<Agent> newcomers = group.addNewcomers(_ -> {});
+        group.run(30_000);
+
+        // one that joins as not ready connects, to hear that it has become ready
+        assertThat(newcomers)
+                .allMatch(agent -> agent.hasValidLease() && !agent.calls.hasStream())
+                .anyMatch(agent -> agent.calls.openedStreams == 0);
+        assertThat(group.probe(newcomers.getFirst(), 150)).containsExactly(Availability.AVAILABLE);
+    }
+
+    @Test
+    void aNewcomerThatNoPingReachesOpensItsStream() {
+        Parts mutation = new Parts() {
+            @Override
+            StreamSuspension streamSuspension(SplittableRandom random) {
+                return new StreamSuspension(random) {
+                    @Override
+                    protected Duration suspendUntilFirstPing() {
+                        return super.suspendUntilFirstPing().plusSeconds(35);
+                    }
+                };
+            }
+        };
+        check(mutation, group -> {
+            List<Agent> newcomers = group.addNewcomers(host -> host.heartbeatsAreCut = true);
+            group.run(1_200);
+
+            assertThat(newcomers).allMatch(agent -> agent.calls.hasStream());
+        });
+    }
+
+    @Test
+    void aNewcomerWithoutUdpOpensItsStream() {
+        Group group = new Group(Parts.PRODUCTION);
+
+        List<Agent> newcomers = group.addNewcomers(host -> host.pingPath = DatagramPath.TCP);
+        group.run(30_000);
+
+        assertThat(newcomers).allMatch(agent -> agent.calls.hasStream());
+    }
+
+    @Test
+    void aNewcomerLeadsIfAllOthersLeaveAtOnce() {
+        Group group = new Group(Parts.PRODUCTION);
+        Agent last = group.addNewcomers(_ -> {}).getLast();
+
+        group.simulation.agents().stream().filter(agent -> !agent.equals(last)).forEach(Agent::leave);
+        group.run(20_000);
+
+        assertThat(last.knowsThatItLeads()).isTrue();
+    }
+
+    @Test
     void aChangeArrivesAtOnceAlthoughItsFirstPingIsLost() {
         check(noticeOf(1), group -> {
             for (Agent agent : group.idle) {
@@ -288,6 +344,23 @@ class IdleSimulationTest {
         void run(long millis) {
             simulation.groundTruth.observe();
             simulation.world.runUntil(simulation.world.now() + millis * World.MILLI);
+        }
+
+        /** Lets further members join, and returns those of this release. */
+        List<Agent> addNewcomers(Consumer<Host> setUp) {
+            List<Agent> earlier = List.copyOf(simulation.agents());
+            for (int i = 12; i < 16; i++) {
+                simulation.addClient(100L * i, Faults.PAYMENTS, "m" + i);
+            }
+            List<Agent> newcomers = simulation.agents().stream()
+                    .filter(agent -> !earlier.contains(agent) && !agent.isReleased)
+                    .toList();
+            newcomers.forEach(agent -> setUp.accept(agent.host));
+            run(300);
+            assertThat(newcomers)
+                    .isNotEmpty()
+                    .allMatch(agent -> simulation.groundTruth.memberOf(agent).isPresent());
+            return newcomers;
         }
 
         void propose(Command command) {

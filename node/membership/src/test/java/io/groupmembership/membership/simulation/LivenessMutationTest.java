@@ -102,7 +102,7 @@ class LivenessMutationTest {
                 new LeadMutation(
                         "a stalled member goes although nobody is better off",
                         "needless removal",
-                        1147,
+                        1747,
                         new ProbesNobody()),
                 new LeadMutation("the last standby leads even if it is dead", "bad last standby", 8902, new Parts() {
                     @Override

@@ -9,6 +9,7 @@ import io.groupmembership.node.http.body.CollectedBody;
 import io.groupmembership.node.http.request.RequestHeaders;
 import io.groupmembership.node.http.request.ResourceNames;
 import io.groupmembership.node.monitor.MemberKeyProvider;
+import io.groupmembership.node.watch.OwnEvent;
 import io.groupmembership.protocol.api.AmendRequest;
 import io.groupmembership.protocol.api.AmendResponse;
 import io.groupmembership.protocol.api.BatchJoinRequest;
@@ -27,6 +28,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -61,18 +63,21 @@ public class MembersResource {
     private final AmendHandler amendments;
     private final LeaveHandler leaves;
     private final AgentlessPodHandler pods;
+    private final IdleStateReader idleStates;
 
     MembersResource(
             JoinHandler joins,
             MemberKeyProvider keys,
             AmendHandler amendments,
             LeaveHandler leaves,
-            AgentlessPodHandler pods) {
+            AgentlessPodHandler pods,
+            IdleStateReader idleStates) {
         this.joins = joins;
         this.keys = keys;
         this.amendments = amendments;
         this.leaves = leaves;
         this.pods = pods;
+        this.idleStates = idleStates;
     }
 
     @POST
@@ -113,12 +118,16 @@ public class MembersResource {
         GroupKey group = ResourceNames.group(namespace, groupName);
         JoinHandler.ValidatedJoin request =
                 JoinHandler.ValidatedJoin.one(group, CollectedBody.json(http, JoinRequest.class));
-        return joins.join(http, request)
-                .thenApply(result -> joined(
-                        group, request.joiners().getFirst(), result.results().getFirst()));
+        Joiner joiner = request.joiners().getFirst();
+        return joins.join(http, request).thenCompose(results -> {
+            Result result = results.results().getFirst();
+            return idleStates
+                    .read(http, group, joiner.spec(), result)
+                    .thenApply(state -> joined(group, joiner, result, state));
+        });
     }
 
-    private Response joined(GroupKey group, Joiner joiner, Result result) {
+    private Response joined(GroupKey group, Joiner joiner, Result result, Optional<OwnEvent> state) {
         Refusals.requireAccepted(result);
         if (result instanceof Result.Revoked predecessor) {
             return Response.status(202)
@@ -128,9 +137,11 @@ public class MembersResource {
                     .build();
         }
         Result.Joined joined = (Result.Joined) result;
+        JoinResponse membership = JoinResponses.response(
+                group, joiner, joined, keys, joiner.spec().hasAgent() && joins.outlasts(group));
         Response.ResponseBuilder answer = Response.status(JoinResponses.status(joined))
-                .entity(JoinResponses.response(
-                        group, joiner, joined, keys, joiner.spec().hasAgent() && joins.outlasts(group)));
+                .entity(state.<Object>map(own -> new IdleStateReader.Answer(membership, own))
+                        .orElse(membership));
         if (joined.created()) {
             answer.header(
                     "Location",
@@ -169,7 +180,8 @@ public class MembersResource {
         GroupKey group = ResourceNames.group(namespace, groupName);
         IdempotencyKeys.check(RequestHeaders.single(http.request(), IdempotencyKeys.HEADER));
         Joiner joiner = AgentlessPodHandler.joiner(CollectedBody.json(http, JoinRequest.class));
-        return pods.add(http, group, joiner.spec()).thenApply(result -> joined(group, joiner, result));
+        return pods.add(http, group, joiner.spec())
+                .thenApply(result -> joined(group, joiner, result, Optional.empty()));
     }
 
     @POST

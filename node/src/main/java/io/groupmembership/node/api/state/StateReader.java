@@ -50,7 +50,8 @@ public class StateReader {
         return isStale(http) ? lookUpLocal(reader) : replica.barrier().thenCompose(_ -> lookUpLocal(reader));
     }
 
-    private <T> CompletableFuture<T> lookUpLocal(Function<MembershipState, T> reader) {
+    /** Like {@link #readLocal}, but switches threads only while an entry is being applied. */
+    public <T> CompletableFuture<T> lookUpLocal(Function<MembershipState, T> reader) {
         return replica.tryRead(reader).map(CompletableFuture::completedFuture).orElseGet(() -> readLocal(reader));
     }
 

@@ -121,6 +121,11 @@ public final class CommitQueues implements AutoCloseable {
         return ordinary.barrier();
     }
 
+    /** Returns the index of the last entry whose small requests are answered. */
+    public long answeredIndex() {
+        return ordinary.answeredIndex();
+    }
+
     public CommitStats stats() {
         return ordinary.stats().plus(largeValues.stats());
     }

@@ -63,6 +63,7 @@ public final class GroupCommit implements AutoCloseable {
     private final ArrayDeque<PendingWrite> queue = new ArrayDeque<>();
     private final ArrayDeque<PendingRead> readers = new ArrayDeque<>();
     private final SendWindow window;
+    private final PodJoinPacer pacer;
     private long queuedBytes;
     private @Nullable InFlightBatch inFlight;
     private BatchLinger linger = BatchLinger.NONE;
@@ -72,6 +73,7 @@ public final class GroupCommit implements AutoCloseable {
     private long requests;
     private long answered;
     private long answeredNanos;
+    private volatile long answeredIndex;
     private boolean closed;
 
     /** Sends a batch to the leader, and retries as long as a caller waits for it. */
@@ -126,6 +128,7 @@ public final class GroupCommit implements AutoCloseable {
         this.clock = clock;
         this.window = new SendWindow(3, syncNanos);
         this.lastSweepNanos = clock.getAsLong();
+        this.pacer = new PodJoinPacer(lastSweepNanos);
     }
 
     public void start() {
@@ -150,9 +153,10 @@ public final class GroupCommit implements AutoCloseable {
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
             }
+            boolean endsPause = !PodJoinPacer.mayWait(request.command()) && pauseNanos() > 0;
             queue.add(waiting);
             queuedBytes += waiting.bytes;
-            wakeWhenIdle();
+            wakeWhenIdle(endsPause);
         } finally {
             lock.unlock();
         }
@@ -168,7 +172,7 @@ public final class GroupCommit implements AutoCloseable {
                 return CompletableFuture.failedFuture(refusal);
             }
             readers.add(reader);
-            wakeWhenIdle();
+            wakeWhenIdle(false);
         } finally {
             lock.unlock();
         }
@@ -176,8 +180,8 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** Wakes the thread, unless the answer to a batch or the end of the linger will wake it. */
-    private void wakeWhenIdle() {
-        if (inFlight == null && (queue.size() == 1 || lingerNanos() == 0)) {
+    private void wakeWhenIdle(boolean endsPause) {
+        if (inFlight == null && (endsPause || queue.size() == 1 || lingerNanos() == 0)) {
             changed.signal();
         }
     }
@@ -202,6 +206,10 @@ public final class GroupCommit implements AutoCloseable {
             lock.unlock();
         }
         refused.forEach(waiting -> waiting.result.completeExceptionally(reason.get()));
+    }
+
+    long answeredIndex() {
+        return answeredIndex;
     }
 
     public CommitStats stats() {
@@ -284,11 +292,23 @@ public final class GroupCommit implements AutoCloseable {
      * has failed.
      */
     private long lingerNanos() {
-        return readers.isEmpty() ? linger.remainingNanos(queue.size(), clock.getAsLong()) : 0;
+        return readers.isEmpty() ? Math.max(pauseNanos(), linger.remainingNanos(queue.size(), clock.getAsLong())) : 0;
+    }
+
+    private long pauseNanos() {
+        long nanos = pacer.remainingNanos(clock.getAsLong());
+        return nanos > 0 && queue.size() < MAX_REQUESTS && queue.stream().allMatch(GroupCommit::mayWait) ? nanos : 0;
+    }
+
+    private static boolean mayWait(PendingWrite write) {
+        return PodJoinPacer.mayWait(write.request.command());
     }
 
     private InFlightBatch takeBatch() {
         List<PendingWrite> taken = takeRequests();
+        if (queue.isEmpty() && taken.stream().anyMatch(GroupCommit::mayWait)) {
+            pacer.onSent(clock.getAsLong());
+        }
         long deadline = taken.isEmpty() ? Long.MIN_VALUE : taken.getLast().deadlineNanos;
         List<PendingRead> waitingReaders = List.copyOf(readers);
         readers.clear();
@@ -347,6 +367,7 @@ public final class GroupCommit implements AutoCloseable {
                         sender.send(bytes, () -> clock.getAsLong() - content.deadlineNanos < 0 && !closed))
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
+                        answeredIndex = reply.logIndex();
                         var _ = whenApplied.apply(reply.logIndex()).thenAccept(settled::complete);
                     } else {
                         settled.complete(null);

@@ -31,6 +31,12 @@ public interface Replica {
     CompletableFuture<Void> barrier();
 
     /**
+     * Completes once this node has applied the small requests that {@link #submit} has answered. Unlike a barrier, it
+     * asks no other node. The caller sets the timeout.
+     */
+    CompletableFuture<Void> ownWritesApplied();
+
+    /**
      * Reads the state between two entries. The reader must be quick and must not keep the state; the objects that the
      * state returns are immutable and may be kept.
      */

@@ -2,34 +2,44 @@ package io.groupmembership.node.raft.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.membership.Batch;
 import io.groupmembership.membership.Command;
 import io.groupmembership.membership.CommandRequest;
 import io.groupmembership.membership.GroupKey;
+import io.groupmembership.membership.MemberSpec;
 import io.groupmembership.membership.Result;
 import io.groupmembership.membership.kv.KvCondition;
 import io.groupmembership.node.raft.replica.ClusterFullException;
 import io.groupmembership.node.raft.replica.OverloadedException;
 import io.groupmembership.node.raft.replica.UnavailableException;
+import io.groupmembership.protocol.HeartbeatMode;
+import io.groupmembership.protocol.PodRun;
 import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class GroupCommitTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REQUEST_TIMEOUT = Duration.ofHours(1);
     private static final int QUEUE_BYTES = 4 << 20;
     private static final int TOO_LARGE = -1;
+    private static final GroupKey GROUP = new GroupKey("default", "web");
 
     private final AtomicLong skippedNanos = new AtomicLong();
     private final ManualLeader leader = new ManualLeader();
@@ -41,13 +51,17 @@ class GroupCommitTest {
     }
 
     private GroupCommit started(int queueCapacity) {
+        return started(queueCapacity, this::nanos);
+    }
+
+    private GroupCommit started(int queueCapacity, LongSupplier clock) {
         GroupCommit made = new GroupCommit(
                 7,
                 new GroupCommit.Limits(queueCapacity, QUEUE_BYTES, REQUEST_TIMEOUT.toNanos()),
                 this::refusals,
                 leader,
                 index -> applied,
-                this::nanos,
+                clock,
                 () -> 0);
         made.start();
         return made;
@@ -217,6 +231,58 @@ class GroupCommitTest {
         var _ = commit.submit(put(6));
 
         assertThat(leader.awaitBatch(2).requests()).hasSize(1);
+    }
+
+    @Test
+    void aLonePodWaitsForNothingAndTheNextOnesShareAnEntry() throws Exception {
+        joinFirstPodWhileTimeStands();
+
+        var _ = commit.submit(joinOfPod(true, OptionalLong.empty()));
+        await().during(Duration.ofMillis(200)).until(() -> leader.taken.size() == 1);
+        var _ = commit.submit(joinOfPod(true, OptionalLong.empty()));
+        skippedNanos.set(PodJoinPacer.PERIOD_NANOS);
+
+        assertThat(leader.awaitBatch(1).requests()).hasSize(2);
+    }
+
+    static List<CommandRequest> urgentRequests() {
+        return List.of(
+                put(1),
+                new CommandRequest(Optional.empty(), new Command.Leave(GROUP, "a", OptionalLong.empty())),
+                joinOfPod(false, OptionalLong.empty()),
+                joinOfPod(true, OptionalLong.of(1)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("urgentRequests")
+    void noOtherRequestWaitsForNewPods(CommandRequest urgent) throws Exception {
+        joinFirstPodWhileTimeStands();
+        var _ = commit.submit(joinOfPod(true, OptionalLong.empty()));
+
+        var _ = commit.submit(urgent);
+
+        assertThat(leader.awaitBatch(1).requests()).hasSize(2);
+    }
+
+    private void joinFirstPodWhileTimeStands() throws Exception {
+        commit.close();
+        commit = started(100, skippedNanos::get);
+        CompletableFuture<Result> joined = commit.submit(joinOfPod(true, OptionalLong.empty()));
+        leader.awaitBatch(0);
+        leader.answer(0);
+        get(joined);
+    }
+
+    private static CommandRequest joinOfPod(boolean isNewRun, OptionalLong replaces) {
+        MemberSpec pod = MemberSpec.of(
+                "pod",
+                "h:1",
+                HeartbeatMode.UDP,
+                "h:1",
+                Optional.of(new UUID(1, 1)),
+                isNewRun ? Map.of(PodRun.METADATA, "app=1") : Map.of());
+        return new CommandRequest(
+                Optional.empty(), new Command.Join(GROUP, List.of(new Command.Joiner(pod, replaces))));
     }
 
     @Test

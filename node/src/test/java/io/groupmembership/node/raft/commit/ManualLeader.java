@@ -45,6 +45,6 @@ final class ManualLeader implements GroupCommit.Sender {
     }
 
     private static long keyNumber(CommandRequest request) {
-        return Long.parseLong(((Command.KvPut) request.command()).key());
+        return request.command() instanceof Command.KvPut put ? Long.parseLong(put.key()) : 0;
     }
 }

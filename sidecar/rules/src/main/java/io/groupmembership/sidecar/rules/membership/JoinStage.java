@@ -3,6 +3,7 @@ package io.groupmembership.sidecar.rules.membership;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.api.JoinResponse;
 import io.groupmembership.protocol.api.Problem;
+import io.groupmembership.protocol.lease.OwnState;
 import io.groupmembership.sidecar.rules.context.AgentContext;
 import io.groupmembership.sidecar.rules.context.AgentContextSupport;
 import io.groupmembership.sidecar.rules.lease.LeaseRelease;
@@ -206,11 +207,14 @@ public final class JoinStage extends AgentContextSupport implements MemberLifecy
 
     // ---- the answer
 
-    /** @param created false if the instance was a member already */
-    public void onAccepted(JoinResponse membership, boolean created) {
+    /**
+     * @param state the member's state, if the answer has it
+     * @param created false if the instance was a member already
+     */
+    public void onAccepted(JoinResponse membership, Optional<OwnState> state, boolean created) {
         if (completeAction()) {
             learn(Known.UNCERTAIN);
-            lifecycle.adopt(membership, Objects.requireNonNull(addresses), created, requestedNanos);
+            lifecycle.adopt(membership, state, Objects.requireNonNull(addresses), created, requestedNanos);
         }
     }
 

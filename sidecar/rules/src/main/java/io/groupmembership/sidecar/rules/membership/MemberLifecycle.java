@@ -253,7 +253,12 @@ public final class MemberLifecycle extends AgentContextSupport {
         slot.delayNext(delay);
     }
 
-    void adopt(JoinResponse membership, AnnouncedAddresses addresses, boolean isFirstView, long requestedNanos) {
+    void adopt(
+            JoinResponse membership,
+            Optional<OwnState> state,
+            AnnouncedAddresses addresses,
+            boolean isFirstView,
+            long requestedNanos) {
         long held = member.snapshot().incarnation();
         long given = membership.incarnation();
         // a new cluster can create the incarnation that this member has already
@@ -284,8 +289,11 @@ public final class MemberLifecycle extends AgentContextSupport {
             log.warnThrottled(
                     "the node sent no key for heartbeats: the agent can't answer them, and the member will be removed");
         }
-        network.adopt(given, key);
         startWatching();
+        if (!known) {
+            state.ifPresent(watch.orElseThrow()::beginWith);
+        }
+        network.adopt(given, key);
     }
 
     /** Starts a new incarnation in all parts that keep state for one. */

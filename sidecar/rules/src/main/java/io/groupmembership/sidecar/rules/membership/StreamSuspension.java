@@ -12,6 +12,8 @@ import java.util.random.RandomGenerator;
  * <ol>
  *   <li>The stream is suspended once all pings have carried the fingerprint of the state that the agent knows, for five
  *       seconds and for one and a half intervals. By then, each of three monitors has been heard.
+ *   <li>A member that is idle in the answer to its join begins without a stream, and opens one unless a ping comes
+ *       within a second.
  *   <li>It is resumed by a ping with any other fingerprint, and for {@link UnseenChanges}. It is also
  *       resumed if only TCP works, because the pings that announce a change use UDP.
  *   <li>Silence does not resume it, or else all agents would connect in an outage of the nodes. But the member may have
@@ -22,6 +24,7 @@ import java.util.random.RandomGenerator;
 public class StreamSuspension {
     private static final long LINGER_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long POLL_NANOS = Duration.ofSeconds(20).toNanos();
+    private static final Duration FIRST_PING_TIMEOUT = Duration.ofSeconds(1);
     private static final int SILENT_INTERVALS = 3;
 
     /** One lost datagram can make a monitor use TCP for this long. */
@@ -32,6 +35,7 @@ public class StreamSuspension {
     private long knownFingerprint = OwnState.NEEDS_STREAM;
     private long neededNanos;
     private boolean isSuspended;
+    private boolean awaitsFirstPing;
     private long pollPeriodNanos;
     private int failedAttempts;
 
@@ -63,6 +67,7 @@ public class StreamSuspension {
 
     /** Records the path of a ping, and returns whether one has recently come over UDP. */
     boolean recordPingPath(DatagramPath path, long intervalNanos, long nowNanos) {
+        awaitsFirstPing = false;
         if (path == DatagramPath.UDP) {
             udpWorksUntilNanos = nowNanos + UDP_RETRY_NANOS + SILENT_INTERVALS * intervalNanos;
         }
@@ -72,9 +77,25 @@ public class StreamSuspension {
     /** Call this for a ping that matches while the stream works. */
     void suspendIfQuiet(long intervalNanos, long nowNanos) {
         if (nowNanos - neededNanos >= Math.max(LINGER_NANOS, intervalNanos * 3 / 2)) {
-            isSuspended = true;
-            pollPeriodNanos = random.nextLong(POLL_NANOS, 2 * POLL_NANOS);
+            suspend();
         }
+    }
+
+    /** Call this if the answer to the join has shown an idle member. Returns how long to wait for the first ping. */
+    protected Duration suspendUntilFirstPing() {
+        suspend();
+        awaitsFirstPing = true;
+        return FIRST_PING_TIMEOUT;
+    }
+
+    /** Whether nothing has shown yet that pings can wake the agent. */
+    boolean awaitsFirstPing() {
+        return isSuspended && awaitsFirstPing;
+    }
+
+    private void suspend() {
+        isSuspended = true;
+        pollPeriodNanos = random.nextLong(POLL_NANOS, 2 * POLL_NANOS);
     }
 
     /** Ends the suspension. If the stream is open already, postpones the next suspension. */

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * agent needs that metadata for its next join.
  *
  * <p>The rule: if one monitor's next ping has a later view and a later position, the member has just changed, and the
- * agent connects at once. A monitor that is new or has restarted may also report a later position, for thousands of
+ * agent connects at once. So it does if the very first ping is ahead of the answer to the join. A monitor that is new or has restarted may also report a later position, for thousands of
  * members, because it does not know when they last changed. Their agents connect at a random time within an hour.
  */
 public final class UnseenChanges {
@@ -40,12 +40,17 @@ public final class UnseenChanges {
      * @param isMissed whether the agent has no stream, and knows only an earlier position than the pings
      */
     boolean onPing(Ping ping, boolean isMissed, long nowNanos) {
+        boolean isFirst = lastBySeat.isEmpty();
         Ping last = lastBySeat.put(ping.seat, ping);
         if (!isMissed) {
             dueNanos = OptionalLong.empty();
             return false;
         }
-        if (last != null && last.epoch == ping.epoch && last.view < ping.view && last.position < ping.position) {
+        if (isFirst
+                || (last != null
+                        && last.epoch == ping.epoch
+                        && last.view < ping.view
+                        && last.position < ping.position)) {
             return true;
         }
         if (dueNanos.isEmpty()) {

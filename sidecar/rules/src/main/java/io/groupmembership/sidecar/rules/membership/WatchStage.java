@@ -77,8 +77,19 @@ public final class WatchStage extends AgentContextSupport implements MemberLifec
         return this;
     }
 
+    /** Takes the state in the answer to the join, and opens no stream if the member has no use for one. */
+    void beginWith(OwnState own) {
+        if (own.idle() && settings.isLeased() && !shards.wasRequested() && onEvent(own)) {
+            isCurrent = false;
+            lifecycle.slot().delayNext(suspension.suspendUntilFirstPing());
+        }
+    }
+
     @Override
     public Optional<LifecycleAction> next() {
+        if (suspension.awaitsFirstPing()) {
+            needStream(true);
+        }
         openedNanos = timer.now();
         progressNanos = openedNanos;
         lag.progressed(openedNanos);

@@ -26,6 +26,12 @@ class UnseenChangesTest {
     }
 
     @Test
+    void aChangeBetweenTheAnswerToTheJoinAndTheFirstPingIsFetchedAtOnce() {
+        assertThat(new UnseenChanges(new SplittableRandom(1)).onPing(new Ping(0, 1, 8, 101), true, 1))
+                .isTrue();
+    }
+
+    @Test
     void aChangeThatTheStreamHasBroughtIsNotFetched() {
         assertThat(changes.onPing(new Ping(0, 1, 8, 101), false, 1)).isFalse();
     }
