@@ -18,14 +18,13 @@ import javax.net.ssl.TrustManager;
  * the processor's instructions for AES-GCM. Without it, ChaCha20 is six times faster.
  */
 public final class CipherSuites {
-    private static final String CLIENT_SETTING = "jdk.tls.client.cipherSuites";
     private static final boolean HAS_OPTIMIZING_COMPILER = ManagementFactory.getPlatformMXBean(
                     HotSpotDiagnosticMXBean.class)
             .getVMOption("TieredStopAtLevel")
             .getValue()
             .equals("4");
 
-    private static final List<String> WARNINGS = Stream.of(CLIENT_SETTING, "jdk.tls.server.cipherSuites")
+    private static final List<String> WARNINGS = Stream.of("jdk.tls.client.cipherSuites", "jdk.tls.server.cipherSuites")
             .flatMap(name -> warning(name, System.getProperty(name, "")).stream())
             .toList();
 
@@ -37,7 +36,10 @@ public final class CipherSuites {
     }
 
     static Optional<String> warning(String setting, String value) {
-        List<String> named = names(value);
+        List<String> named = Stream.of(value.replaceFirst("^\"(.*)\"$", "$1").split(","))
+                .map(String::strip)
+                .filter(suite -> !suite.isEmpty())
+                .toList();
         List<String> ignored =
                 named.stream().filter(suite -> !supported().contains(suite)).toList();
         return ignored.isEmpty()
@@ -48,25 +50,20 @@ public final class CipherSuites {
                                 + ": use names such as TLS_AES_256_GCM_SHA384, separated by commas");
     }
 
-    /** Returns the suites to which Java's setting restricts clients; empty if it restricts nothing. */
-    public static List<String> allowedForClients() {
-        return names(System.getProperty(CLIENT_SETTING, "")).stream()
-                .filter(suite -> supported().contains(suite))
-                .toList();
-    }
-
-    private static List<String> names(String setting) {
-        return Stream.of(setting.replaceFirst("^\"(.*)\"$", "$1").split(","))
-                .map(String::strip)
-                .filter(suite -> !suite.isEmpty())
-                .toList();
-    }
-
     private static List<String> supported() {
+        return List.of(emptyContext().getSupportedSSLParameters().getCipherSuites());
+    }
+
+    /** Returns the suites that Java's settings allow a client. */
+    public static List<String> ofClient() {
+        return fastestFirst(emptyContext().getDefaultSSLParameters().getCipherSuites());
+    }
+
+    private static SSLContext emptyContext() {
         try {
             SSLContext context = SSLContext.getInstance(ReloadingTls.PROTOCOL);
             context.init(new KeyManager[0], new TrustManager[0], null);
-            return List.of(context.getSupportedSSLParameters().getCipherSuites());
+            return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has TLS 1.3", e);
         }

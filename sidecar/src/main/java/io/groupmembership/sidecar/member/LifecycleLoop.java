@@ -84,7 +84,10 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
             state.update(agent -> agent.lifecycle().begin(this));
             while (true) {
                 switch (state.await(agent -> agent.lifecycle().next())) {
-                    case LifecycleAction.ChooseAddress action -> chooseAddress(action);
+                    case LifecycleAction.ChooseAddress action -> {
+                        chooseAddress(action);
+                        setUpTls();
+                    }
                     case LifecycleAction.Join action -> join(action);
                     case LifecycleAction.Watch action -> call(call -> watch(call, action));
                     case LifecycleAction.Leave action -> call(call -> leave(call, action));
@@ -115,8 +118,11 @@ public final class LifecycleLoop implements MemberLifecycle.Network {
         } catch (AddressSelector.UnusableException | IOException e) {
             state.update(_ -> action.joinStage().onNoAddress(ErrorLog.describe(e), !(e instanceof IOException)));
         }
+    }
+
+    /** Does nothing after its first call. That follows the choice of the address, which opens the last port. */
+    private void setUpTls() {
         try {
-            // this is the first action, and has opened the last port
             nodes.setUpTls();
         } catch (TlsException e) {
             state.update(agent -> agent.lifecycle().end(ExitCode.USAGE, ErrorLog.describe(e)));

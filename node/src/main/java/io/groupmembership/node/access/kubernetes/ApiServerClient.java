@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Calls the Kubernetes API server without blocking. At most {@value #MAX_IN_FLIGHT} calls are in flight, and further
- * calls fail at once. After a call has timed out, the next one opens a new connection. Dependent futures run on an event
+ * calls fail at once. If a connection seems to be dead, all are replaced, because they mostly die together. Dependent futures run on an event
  * loop, and must not block it.
  */
 final class ApiServerClient {
     static final int MAX_IN_FLIGHT = 64;
     static final String UNREACHABLE = "the Kubernetes API server can't be reached";
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerClient.class);
-    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(20);
+    static final Duration FIRST_TIMEOUT = Duration.ofSeconds(20);
 
     /**
      * The result of a call. If there was no response, the status is 0 and {@code problem} says why.
@@ -61,6 +61,7 @@ final class ApiServerClient {
     private final AtomicLong failures = new AtomicLong();
     private final Reachability reachability = new Reachability();
     private volatile Connection connection;
+    private volatile CompletableFuture<?> firstCall = CompletableFuture.completedFuture(true);
     private volatile Optional<String> warning = Optional.empty();
 
     /** @throws PolicyException if the credentials can't be read */
@@ -110,7 +111,7 @@ final class ApiServerClient {
      * more time than the others, which would give up and begin again.
      */
     void connect() {
-        var _ = send("/version", Optional.empty(), FIRST_TIMEOUT);
+        firstCall = send("/version", Optional.empty(), FIRST_TIMEOUT);
     }
 
     CompletableFuture<Response> get(String path) {
@@ -149,56 +150,72 @@ final class ApiServerClient {
             return CompletableFuture.completedFuture(Response.none(
                     isUnreachable() ? UNREACHABLE : "too many calls to the Kubernetes API server are in progress"));
         }
-        Connection now = connection;
+        ApiServerConnections pool = connection.pool;
+        long responsesBefore = pool.responses.get();
         long mark = reachability.onCallStarted();
         calls.incrementAndGet();
-        return attempt(now, path, body)
-                // a pooled connection may have just been closed, and no call changes anything
-                .recover(failure -> failure instanceof HttpClosedException || failure instanceof SocketException
-                        ? attempt(now, path, body)
-                        : Future.failedFuture(failure))
+        CompletableFuture<Response> ended = new CompletableFuture<>();
+        attempt(path, body, ended)
+                .recover(failure -> {
+                    boolean isBroken = failure instanceof HttpClosedException || failure instanceof SocketException;
+                    if (!isBroken || ended.isDone() || responsesBefore == 0) {
+                        return Future.failedFuture(failure);
+                    }
+                    // the connection may have broken while it was idle, and no call changes anything
+                    replace(pool);
+                    return attempt(path, body, ended);
+                })
                 .timeout(callTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                .toCompletionStage()
-                .toCompletableFuture()
-                .handle((response, failure) -> {
+                .onComplete(result -> {
                     permits.release();
                     reachability.onCallEnded(mark);
-                    return failure == null ? response : failed(now.pool, failure);
+                    // one slow call among others says nothing about the connections
+                    boolean isSilent =
+                            result.cause() instanceof TimeoutException && pool.responses.get() == responsesBefore;
+                    if (isSilent && firstCall.isDone()) {
+                        replace(pool);
+                    }
+                    ended.complete(result.succeeded() ? result.result() : failed(result.cause()));
                 });
+        return ended;
     }
 
-    private Future<Response> attempt(Connection now, String path, Optional<JsonNode> body) {
+    /** @param ended completes when nobody waits any more; an unfinished request then closes its connection */
+    private Future<Response> attempt(String path, Optional<JsonNode> body, CompletableFuture<?> ended) {
+        Connection now = connection;
         return now.pool
                 .request(body.isPresent() ? HttpMethod.POST : HttpMethod.GET, path)
                 .compose(request -> {
                     request.putHeader("Authorization", "Bearer " + now.files.token())
                             .putHeader("Accept", "application/json");
-                    return body.map(json -> request.putHeader("Content-Type", "application/json")
+                    Future<Response> answer = body.map(json -> request.putHeader("Content-Type", "application/json")
                                     .send(json.toString()))
                             .orElseGet(request::send)
                             .compose(head -> {
                                 // recorded before the body is read, because an oversized body does not mean an outage
+                                now.pool.responses.incrementAndGet();
                                 reachability.onResponse(head.statusCode());
                                 return ApiServerConnections.body(head).compose(bytes -> answer(head, bytes));
                             });
+                    var _ = ended.thenRun(() -> {
+                        if (!answer.isComplete()) {
+                            request.reset();
+                        }
+                    });
+                    return answer;
                 });
     }
 
-    private Response failed(ApiServerConnections pool, Throwable failure) {
+    private Response failed(Throwable failure) {
         failures.incrementAndGet();
         LOG.debug("a call to the API server failed", failure);
-        if (failure instanceof TimeoutException) {
-            replace(pool);
-        } else {
-            pool.refreshAddress();
-        }
+        connection.pool.refreshAddress();
         return Response.none(UNREACHABLE);
     }
 
-    /** Replaces a pool in which a call has timed out, because its other connections may have died without a reset too. */
-    private synchronized void replace(ApiServerConnections silent) {
-        if (silent.equals(connection.pool)) {
-            reconnect(connection.files, silent.trust);
+    private synchronized void replace(ApiServerConnections dead) {
+        if (dead.equals(connection.pool)) {
+            reconnect(connection.files, dead.trust);
         }
     }
 

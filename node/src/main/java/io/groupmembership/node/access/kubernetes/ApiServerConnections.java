@@ -1,7 +1,7 @@
 package io.groupmembership.node.access.kubernetes;
 
 import io.groupmembership.node.tls.CipherSuites;
-import io.netty.handler.ssl.OpenSsl;
+import io.groupmembership.protocol.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -13,8 +13,6 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
-import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
 import io.vertx.core.tracing.TracingPolicy;
@@ -24,20 +22,23 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A pool of connections to the API server. It uses HTTP/1.1 and BoringSSL on the caller's event loop, because that code
- * serves the agents anyway, and so is already compiled. Thread-safe.
+ * A pool of connections to the API server. It uses HTTP/1.1 on the caller's event loop, because that code serves the
+ * agents anyway, and so is already compiled. TLS is the JDK's, because BoringSSL can't verify servers with Ed25519 or
+ * P-521 keys. Thread-safe.
  */
 final class ApiServerConnections {
     static final int MAX_BYTES = 1 << 20;
     private static final int HTTPS_PORT = 443;
+    private static final long MIN_LOOKUP_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final TrustManagerFactory trust;
+    final AtomicLong responses = new AtomicLong();
     private final Vertx vertx;
     private final String host;
     private final int port;
@@ -45,23 +46,20 @@ final class ApiServerConnections {
     private volatile CompletableFuture<SocketAddress> address =
             CompletableFuture.failedFuture(new UnknownHostException());
     private CompletableFuture<SocketAddress> lookup = address;
+    private long nextLookupNanos = System.nanoTime();
 
     ApiServerConnections(Vertx vertx, URI base, TrustManagerFactory trust) {
         this.vertx = vertx;
         this.trust = trust;
         host = base.getHost();
         port = base.getPort() < 0 ? HTTPS_PORT : base.getPort();
-        // BoringSSL would ignore a restriction of the ciphers
-        List<String> suites = CipherSuites.allowedForClients();
         HttpClientOptions options = new HttpClientOptions()
                 .setSsl(true)
-                .setSslEngineOptions(
-                        OpenSsl.isAvailable() && suites.isEmpty()
-                                ? new OpenSSLEngineOptions()
-                                : new JdkSSLEngineOptions())
+                .setForceSni(!HostPort.isAddress(host) && !host.startsWith("["))
+                .setSslHandshakeTimeout(ApiServerClient.FIRST_TIMEOUT.toSeconds())
                 .setTrustOptions(TrustOptions.wrap(trust))
                 .setTracingPolicy(TracingPolicy.IGNORE);
-        suites.forEach(options::addEnabledCipherSuite);
+        CipherSuites.ofClient().forEach(options::addEnabledCipherSuite);
         client = vertx.createHttpClient(options, new PoolOptions().setHttp1MaxSize(ApiServerClient.MAX_IN_FLIGHT));
         refreshAddress();
     }
@@ -71,9 +69,10 @@ final class ApiServerConnections {
      * which remembers addresses while DNS is down; that of Vert.x does not.
      */
     synchronized void refreshAddress() {
-        if (!lookup.isDone()) {
+        if (!lookup.isDone() || System.nanoTime() - nextLookupNanos < 0) {
             return;
         }
+        nextLookupNanos = System.nanoTime() + MIN_LOOKUP_GAP_NANOS;
         CompletableFuture<SocketAddress> found = new CompletableFuture<>();
         lookup = found;
         if (address.isCompletedExceptionally()) {

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
 
-/** Parses an answer of the API server without the fields that make up most of a pod, and that nobody reads. */
+/**
+ * Parses an answer of the API server without the fields that make up most of a pod, and that nobody reads. It skips
+ * their names at any depth, so a label with such a name is missing too.
+ */
 final class ApiServerJson extends JsonParserDelegate {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Set<String> UNUSED =

@@ -18,7 +18,10 @@ final class PodJoinPacer {
         dueNanos = nowNanos;
     }
 
-    /** A repeated join has no run, and a successor replaces somebody. A handover may depend on either. */
+    /**
+     * A handover may depend on a successor's join, or on a repeated one. The node adds a pod's run only to the metadata
+     * of its first join.
+     */
     static boolean mayWait(Command command) {
         return command instanceof Command.Join(var _, List<Command.Joiner> joiners)
                 && joiners.size() == 1

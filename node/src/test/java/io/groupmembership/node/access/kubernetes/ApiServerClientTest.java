@@ -1,6 +1,7 @@
 package io.groupmembership.node.access.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
@@ -12,21 +13,28 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PfxOptions;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ApiServerClientTest {
@@ -68,18 +76,55 @@ class ApiServerClientTest {
     }
 
     @Test
-    void aCallIsRepeatedIfTheServerClosesItsConnection() throws Exception {
-        AtomicInteger requests = new AtomicInteger();
+    void noCallFailsIfAllIdleConnectionsTurnOutToBeClosed() throws Exception {
+        List<HttpServerRequest> first = new CopyOnWriteArrayList<>();
         ApiServerClient server = client("127.0.0.1", serve("127.0.0.1", request -> {
-            if (requests.incrementAndGet() == 1) {
+            if (request.path().equals("/first")) {
+                first.add(request);
+            } else if (first.stream().anyMatch(old -> old.connection().equals(request.connection()))) {
                 request.connection().close();
             } else {
                 request.response().end("1");
             }
         }));
+        List<CompletableFuture<ApiServerClient.Response>> overlapping =
+                Stream.generate(() -> server.get("/first")).limit(5).toList();
+        await().until(() -> first.size() == 5);
+        first.forEach(request -> request.response().end("1"));
+        overlapping.forEach(CompletableFuture::join);
 
         assertThat(server.get("/").join().status()).isEqualTo(200);
         assertThat(server.failures()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secp521r1", "Ed25519"})
+    void theServerMayHaveAnyKeyThatJavaKnows(String kind) throws Exception {
+        Path store = credentials.resolve("server.p12");
+        Process keytool = new ProcessBuilder(Stream.concat(
+                                Stream.of(
+                                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                                .toString(),
+                                        "-keystore",
+                                        store.toString()),
+                                Stream.of(("-genkeypair -storepass secret -dname CN=a -ext san=ip:127.0.0.1 -keyalg "
+                                                + (kind.equals("Ed25519") ? kind : "EC -groupname " + kind))
+                                        .split(" ")))
+                        .toList())
+                .start();
+        assertThat(keytool.waitFor()).isZero();
+        byte[] certificate = KeyStore.getInstance(store.toFile(), "secret".toCharArray())
+                .getCertificate("mykey")
+                .getEncoded();
+        String pem = "-----BEGIN CERTIFICATE-----\n" + Base64.getEncoder().encodeToString(certificate)
+                + "\n-----END CERTIFICATE-----\n";
+
+        int port = serve(
+                pem,
+                new PfxOptions().setPath(store.toString()).setPassword("secret"),
+                request -> request.response().end("1"));
+
+        assertThat(client("127.0.0.1", port).get("/").join().status()).isEqualTo(200);
     }
 
     @Test
@@ -178,13 +223,18 @@ class ApiServerClientTest {
                         isAddress ? List.of(name) : List.of(),
                         LIFE),
                 Instant.now());
-        Files.writeString(credentials.resolve("ca.crt"), authority.keyed().certificatePem());
+        return serve(
+                authority.keyed().certificatePem(),
+                new PemKeyCertOptions()
+                        .setCertValue(Buffer.buffer(own.certificatePem()))
+                        .setKeyValue(Buffer.buffer(own.keyPem())),
+                handler);
+    }
+
+    private int serve(String ca, KeyCertOptions key, Handler<HttpServerRequest> handler) throws Exception {
+        Files.writeString(credentials.resolve("ca.crt"), ca);
         Files.writeString(credentials.resolve("token"), "node-token");
-        return vertx.createHttpServer(new HttpServerOptions()
-                        .setSsl(true)
-                        .setKeyCertOptions(new PemKeyCertOptions()
-                                .setCertValue(Buffer.buffer(own.certificatePem()))
-                                .setKeyValue(Buffer.buffer(own.keyPem()))))
+        return vertx.createHttpServer(new HttpServerOptions().setSsl(true).setKeyCertOptions(key))
                 .requestHandler(handler)
                 .listen(0, "127.0.0.1")
                 .toCompletionStage()

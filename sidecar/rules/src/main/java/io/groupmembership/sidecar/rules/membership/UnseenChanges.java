@@ -11,8 +11,9 @@ import java.util.random.RandomGenerator;
  * agent needs that metadata for its next join.
  *
  * <p>The rule: if one monitor's next ping has a later view and a later position, the member has just changed, and the
- * agent connects at once. So it does if the very first ping is ahead of the answer to the join. A monitor that is new or has restarted may also report a later position, for thousands of
- * members, because it does not know when they last changed. Their agents connect at a random time within an hour.
+ * agent connects at once. The same holds if the very first ping has a later position than the answer to the join. A
+ * monitor that is new or has restarted may also report a later position, for thousands of members, because it does not
+ * know when they last changed. Their agents connect at a random time within an hour.
  */
 public final class UnseenChanges {
     private static final long MIN_DELAY_NANOS = Duration.ofMinutes(10).toNanos();
