@@ -32,6 +32,7 @@ class CertificateWarningTest extends AgentProcesses {
                 CertificateRequest.node("node-1", List.of(), List.of("127.0.0.1"), Duration.ofDays(1)), now);
         node.close();
         node = new FakeNode(TlsContexts.of(own.key(), own.certificate()));
+        server = node.url();
 
         member("--ca", directory + "/ca.crt", "--certificate", directory + "/tls.crt", "--key", directory + "/tls.key");
 
