@@ -50,7 +50,7 @@ public final class RememberingResolver extends InetAddressResolverProvider imple
     public static void remember(String host) {
         InetAddressResolver resolver = system;
         LookupPolicy used = policy;
-        if (resolver != null && used != null && !HostPort.isAddress(host) && !host.startsWith("[")) {
+        if (resolver != null && used != null && isName(host)) {
             NAMES.computeIfAbsent(
                             host,
                             _ -> new RememberedName(
@@ -58,6 +58,11 @@ public final class RememberingResolver extends InetAddressResolverProvider imple
                                     () -> resolver.lookupByName(host, used).toList()))
                     .refresh(REFRESH_INTERVAL);
         }
+    }
+
+    /** Whether a host is a name. In a URL, an IPv6 address has brackets. */
+    public static boolean isName(String host) {
+        return !HostPort.isAddress(host) && !host.startsWith("[");
     }
 
     /** Forgets a host that is no longer needed. */

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Calls the Kubernetes API server without blocking. At most {@value #MAX_IN_FLIGHT} calls are in flight, and further
- * calls fail at once. If a connection seems to be dead, all are replaced, because they mostly die together. Dependent futures run on an event
- * loop, and must not block it.
+ * calls fail at once. If a connection seems to be dead, all are replaced, because they mostly die together. Dependent
+ * futures run on an event loop, and must not block it.
  */
 final class ApiServerClient {
     static final int MAX_IN_FLIGHT = 64;
@@ -155,28 +155,32 @@ final class ApiServerClient {
         long mark = reachability.onCallStarted();
         calls.incrementAndGet();
         CompletableFuture<Response> ended = new CompletableFuture<>();
-        attempt(path, body, ended)
-                .recover(failure -> {
-                    boolean isBroken = failure instanceof HttpClosedException || failure instanceof SocketException;
-                    if (!isBroken || ended.isDone() || responsesBefore == 0) {
-                        return Future.failedFuture(failure);
-                    }
-                    // the connection may have broken while it was idle, and no call changes anything
-                    replace(pool);
-                    return attempt(path, body, ended);
-                })
-                .timeout(callTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                .onComplete(result -> {
-                    permits.release();
-                    reachability.onCallEnded(mark);
-                    // one slow call among others says nothing about the connections
-                    boolean isSilent =
-                            result.cause() instanceof TimeoutException && pool.responses.get() == responsesBefore;
-                    if (isSilent && firstCall.isDone()) {
+        Future<Response> response;
+        try {
+            response = attempt(path, body, ended)
+                    .recover(failure -> {
+                        boolean isBroken = failure instanceof HttpClosedException || failure instanceof SocketException;
+                        if (!isBroken || ended.isDone() || responsesBefore == 0) {
+                            return Future.failedFuture(failure);
+                        }
+                        // the connection may have broken while it was idle, and no call changes anything
                         replace(pool);
-                    }
-                    ended.complete(result.succeeded() ? result.result() : failed(result.cause()));
-                });
+                        return attempt(path, body, ended);
+                    })
+                    .timeout(callTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RuntimeException e) {
+            response = Future.failedFuture(e);
+        }
+        response.onComplete(result -> {
+            permits.release();
+            reachability.onCallEnded(mark);
+            // one slow call among others says nothing about the connections
+            boolean isSilent = result.cause() instanceof TimeoutException && pool.responses.get() == responsesBefore;
+            if (isSilent && firstCall.isDone()) {
+                replace(pool);
+            }
+            ended.complete(result.succeeded() ? result.result() : failed(result.cause()));
+        });
         return ended;
     }
 

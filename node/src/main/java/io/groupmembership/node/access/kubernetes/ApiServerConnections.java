@@ -1,7 +1,7 @@
 package io.groupmembership.node.access.kubernetes;
 
+import io.groupmembership.node.dns.RememberingResolver;
 import io.groupmembership.node.tls.CipherSuites;
-import io.groupmembership.protocol.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -55,7 +55,7 @@ final class ApiServerConnections {
         port = base.getPort() < 0 ? HTTPS_PORT : base.getPort();
         HttpClientOptions options = new HttpClientOptions()
                 .setSsl(true)
-                .setForceSni(!HostPort.isAddress(host) && !host.startsWith("["))
+                .setForceSni(RememberingResolver.isName(host))
                 .setSslHandshakeTimeout(ApiServerClient.FIRST_TIMEOUT.toSeconds())
                 .setTrustOptions(TrustOptions.wrap(trust))
                 .setTracingPolicy(TracingPolicy.IGNORE);

@@ -41,7 +41,7 @@ final class PatchedAppender extends GrpcLogAppender {
     private static final long LINGER_MILLIS = 5;
 
     /** How long after an entry was sent its commit index may wait to travel with the next entry. */
-    private static final long COMMIT_DELAY_MILLIS = 50;
+    private static final long COMMIT_DELAY_MILLIS = 5;
 
     private final SnapshotSender snapshots = new SnapshotSender(this);
     private final LostReplyDetector lostReply = new LostReplyDetector();

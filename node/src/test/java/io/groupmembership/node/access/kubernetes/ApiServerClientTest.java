@@ -7,6 +7,10 @@ import io.groupmembership.certificates.CertificateAuthority;
 import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.certificates.KeyedCertificate;
 import io.groupmembership.protocol.HostPort;
+import io.groupmembership.protocol.tls.ReloadingTls;
+import io.groupmembership.protocol.tls.TlsFiles;
+import io.groupmembership.testing.Needs;
+import io.groupmembership.testing.OpensslIssuer;
 import io.groupmembership.testing.SilencingRelay;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -15,15 +19,12 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PfxOptions;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,9 +35,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
+@Needs("openssl")
 class ApiServerClientTest {
     private static final Duration LIFE = Duration.ofDays(1);
 
@@ -98,33 +100,28 @@ class ApiServerClientTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"secp521r1", "Ed25519"})
-    void theServerMayHaveAnyKeyThatJavaKnows(String kind) throws Exception {
-        Path store = credentials.resolve("server.p12");
-        Process keytool = new ProcessBuilder(Stream.concat(
-                                Stream.of(
-                                        Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                                .toString(),
-                                        "-keystore",
-                                        store.toString()),
-                                Stream.of(("-genkeypair -storepass secret -dname CN=a -ext san=ip:127.0.0.1 -keyalg "
-                                                + (kind.equals("Ed25519") ? kind : "EC -groupname " + kind))
-                                        .split(" ")))
-                        .toList())
-                .start();
-        assertThat(keytool.waitFor()).isZero();
-        byte[] certificate = KeyStore.getInstance(store.toFile(), "secret".toCharArray())
-                .getCertificate("mykey")
-                .getEncoded();
-        String pem = "-----BEGIN CERTIFICATE-----\n" + Base64.getEncoder().encodeToString(certificate)
-                + "\n-----END CERTIFICATE-----\n";
-
+    @EnumSource(names = {"P521_SEC1", "ED25519"})
+    void theServerMayHaveAnyKeyThatJavaKnows(OpensslIssuer.KeyForm form) throws Exception {
+        Path files = OpensslIssuer.create(credentials).issue("server", form, "/CN=a", "subjectAltName=IP:127.0.0.1");
         int port = serve(
-                pem,
-                new PfxOptions().setPath(store.toString()).setPassword("secret"),
+                Files.readString(files.resolve("ca.crt")),
+                KeyCertOptions.wrap(ReloadingTls.of(TlsFiles.in(files)).keyManager()),
                 request -> request.response().end("1"));
 
         assertThat(client("127.0.0.1", port).get("/").join().status()).isEqualTo(200);
+    }
+
+    @Test
+    void callsThatCanNotStartUseUpNoPermits() throws Exception {
+        ApiServerClient server = client(
+                "127.0.0.1", serve("127.0.0.1", request -> request.response().end("1")));
+        assertThat(server.get("/").join().status()).isEqualTo(200);
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+
+        for (int i = 0; i < ApiServerClient.MAX_IN_FLIGHT; i++) {
+            assertThat(server.get("/").get(1, TimeUnit.MINUTES).status()).isZero();
+        }
+        assertThat(server.isBusy()).isFalse();
     }
 
     @Test
