@@ -56,10 +56,10 @@ public final class HttpCall implements Closeable {
     private final UnaryOperator<NodeRequest> signer;
     private DeadlineSocket socket = new DeadlineSocket();
     private boolean closed;
-    private Optional<KeepAliveConnection> keepAlive = Optional.empty();
+    private Optional<ConnectionPool> keepAlive = Optional.empty();
 
     /** Present if the connection can serve another request once the body has been read. */
-    private Optional<KeepAliveConnection.Open> reusable = Optional.empty();
+    private Optional<ConnectionPool.Open> reusable = Optional.empty();
 
     /** Present for a call to a GM node without TLS; see {@link #toCluster}. */
     private Optional<AtomicReference<Optional<String>>> clusterHash = Optional.empty();
@@ -104,11 +104,11 @@ public final class HttpCall implements Closeable {
     }
 
     /**
-     * Makes this call use the kept connection. The request must be idempotent, because it is sent again if the server
+     * Makes this call use a kept connection. The request must be idempotent, because it is sent again if the server
      * has closed that connection.
      */
-    HttpCall reusing(KeepAliveConnection connection) {
-        keepAlive = Optional.of(connection);
+    HttpCall reusing(ConnectionPool pool) {
+        keepAlive = Optional.of(pool);
         return this;
     }
 
@@ -162,12 +162,13 @@ public final class HttpCall implements Closeable {
     public void send(NodeRequest request, byte[] value, Duration connectTimeout, Duration timeout) throws IOException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         byte[] bytes = requestBytes(signer.apply(request));
-        Optional<KeepAliveConnection.Open> kept = keepAlive.flatMap(one -> one.take(node));
+        Optional<ConnectionPool.Open> kept = keepAlive.flatMap(one -> one.take(node));
         if (kept.isPresent()) {
-            use(kept.get().socket()).setDeadline(endNanos);
+            use(kept.get().socket()).setDeadline(keepAlive.orElseThrow().deadlineOfKept(endNanos));
             wasConnected = true;
             try {
                 exchange(kept.get(), bytes, value);
+                setDeadline(endNanos);
                 return;
             } catch (IOException e) {
                 if (endNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1)) {
@@ -180,12 +181,13 @@ public final class HttpCall implements Closeable {
         wasConnected = true;
         connection.setTcpNoDelay(true);
         exchange(
-                new KeepAliveConnection.Open(node, connection, transport.secured(connection, node.place())),
+                new ConnectionPool.Open(
+                        node, connection, transport.secured(connection, node.place()), System.nanoTime()),
                 bytes,
                 value);
     }
 
-    private void exchange(KeepAliveConnection.Open connection, byte[] bytes, byte[] value) throws IOException {
+    private void exchange(ConnectionPool.Open connection, byte[] bytes, byte[] value) throws IOException {
         Socket secured = connection.secured();
         // a request is smaller than the socket's send buffer, so writing it does not block
         secured.getOutputStream().write(bytes);
@@ -202,10 +204,11 @@ public final class HttpCall implements Closeable {
         if (status < 300) {
             clusterHash.ifPresent(last -> last.set(header(ClusterHeader.HASH)));
         }
-        // after a refusal, a load balancer should choose a node again, unless the request has only come too early
-        boolean staysOpen = (status < 300 || status == 425) && !"close".equalsIgnoreCase(headers.get("connection"));
+        boolean staysOpen = !"close".equalsIgnoreCase(headers.get("connection"));
         synchronized (this) {
-            reusable = keepAlive.filter(_ -> staysOpen).map(_ -> connection);
+            reusable = keepAlive
+                    .filter(pool -> staysOpen && pool.keepsAfter(status))
+                    .map(_ -> connection);
         }
     }
 

@@ -23,7 +23,8 @@ public final class NodeList {
     private final List<ServerUrl> nodes;
     private final NodeTransport transport;
     private final RandomGenerator random;
-    private final KeepAliveConnection keepAlive = new KeepAliveConnection();
+    private final ConnectionPool keepAlive = new KeepAliveConnection();
+    private final ConnectionPool forwarding = new ApplicationConnections();
     private final AtomicReference<Optional<String>> clusterHash = new AtomicReference<>(Optional.empty());
     private int current;
     private volatile Supplier<Optional<HelloHint>> hint = Optional::empty;
@@ -61,6 +62,11 @@ public final class NodeList {
         return call(node, hint.get().map(transport::with).orElse(transport)).reusing(keepAlive);
     }
 
+    /** Creates a call for a request of the application. It may use a kept connection if the request is repeatable. */
+    public HttpCall forwardingCall(ServerUrl node, NodeRequest request) {
+        return request.isRepeatable() ? call(node).reusing(forwarding) : call(node);
+    }
+
     /** Sets the source of the hint that tells a busy node whether an {@link #idempotentCall} can wait. */
     public void setHint(Supplier<Optional<HelloHint>> newHint) {
         hint = newHint;
@@ -75,9 +81,10 @@ public final class NodeList {
         return transport.usesTls();
     }
 
-    /** Closes the connection that waits for the next call. */
+    /** Closes the connections that wait for the next call. */
     public void disconnect() {
         keepAlive.close();
+        forwarding.close();
     }
 
     /** Sets the function that signs the requests of later calls. */

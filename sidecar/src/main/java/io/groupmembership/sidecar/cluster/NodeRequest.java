@@ -41,4 +41,9 @@ public record NodeRequest(
         }
         return new NodeRequest("GET", path, List.copyOf(headers), null);
     }
+
+    /** Whether the request does no harm if it arrives late, or twice. */
+    public boolean isRepeatable() {
+        return method.equals("GET") || headers.stream().anyMatch(header -> header.startsWith("Idempotency-Key: "));
+    }
 }

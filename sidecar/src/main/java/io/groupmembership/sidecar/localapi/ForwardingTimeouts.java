@@ -47,10 +47,9 @@ final class ForwardingTimeouts {
      * late.
      */
     static void send(HttpCall call, NodeRequest request, byte[] value, boolean isLastNode) throws IOException {
-        boolean isRepeatable = request.method().equals("GET")
-                || request.headers().stream().anyMatch(header -> header.startsWith("Idempotency-Key: "));
         long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        call.send(request, value, CONNECT_TIMEOUT, isRepeatable && !isLastNode ? SHORT_HEAD_TIMEOUT : TIMEOUT);
+        call.send(
+                request, value, CONNECT_TIMEOUT, request.isRepeatable() && !isLastNode ? SHORT_HEAD_TIMEOUT : TIMEOUT);
         call.setDeadline(endNanos);
     }
 }

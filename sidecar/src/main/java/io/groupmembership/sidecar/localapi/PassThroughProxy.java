@@ -35,6 +35,9 @@ final class PassThroughProxy {
     private static final int MAX_ACTIVE = 4;
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** A larger value may not fit into the send buffer, and would then block on a connection that has died silently. */
+    private static final int MAX_VALUE_BYTES_TO_REUSE = 8 * 1024;
+
     /** Cuts off a client that sends or reads too slowly, and a node that does not read. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -251,12 +254,19 @@ final class PassThroughProxy {
         return new Refusal(429, "overloaded", "the agent is busy with other requests of its application");
     }
 
-    /** Sends a write only once: the application must learn if its outcome is unknown, and can retry it with its key. */
+    /**
+     * The application must learn if a write's outcome is unknown, and can retry it with its key. The agent repeats a write
+     * only if it has such a key, and a kept connection has failed. After that, only a success proves anything.
+     */
     private HttpCall sendToNodes(
             NodeRequest request, byte[] value, CompletableFuture<Boolean> mayClose, ResponseWriter response)
             throws IOException, Refusal {
         List<ServerUrl> candidates = nodes.currentFirst();
-        List<HttpCall> attempts = candidates.stream().map(nodes::call).toList();
+        List<HttpCall> attempts = candidates.stream()
+                .map(node -> value.length <= MAX_VALUE_BYTES_TO_REUSE
+                        ? nodes.forwardingCall(node, request)
+                        : nodes.call(node))
+                .toList();
         // also ends a write that blocks, and a stream that nobody reads any more
         AtomicBoolean closed = new AtomicBoolean();
         response.whenDisconnected(() -> {
@@ -264,6 +274,7 @@ final class PassThroughProxy {
             attempts.forEach(Closeables::closeQuietly);
         });
         boolean isRead = request.method().equals("GET");
+        boolean mayHaveWritten = false;
         String reason = "";
         for (HttpCall call : attempts) {
             if (closed.get()) {
@@ -272,21 +283,28 @@ final class PassThroughProxy {
             boolean isLastNode = call.node().equals(candidates.getLast());
             try {
                 ForwardingTimeouts.send(call, request, value, isLastNode);
-                if (call.status() < 500) {
+                if (call.status() >= 500) {
+                    nodes.onFailure(call.node());
+                }
+                boolean isFinal = isRead
+                        ? call.status() < 500 || isLastNode
+                        : call.status() < 300 || !(mayHaveWritten || call.wasResent());
+                if (isFinal) {
                     return call;
                 }
-                nodes.onFailure(call.node());
-                if (!isRead || isLastNode) {
-                    return call;
-                }
+                reason = call.node() + ": " + call.problem().detail();
             } catch (IOException e) {
                 nodes.onFailure(call.node());
                 reason = call.node() + ": " + ErrorLog.describe(e);
             }
             Closeables.closeQuietly(call);
-            if (!isRead && call.wasConnected()) {
-                throw new Refusal(503, "no-node", "the outcome is unknown: " + reason);
+            mayHaveWritten |= !isRead && call.wasConnected();
+            if (!isRead && call.wasConnected() && !call.wasResent()) {
+                break;
             }
+        }
+        if (mayHaveWritten) {
+            throw new Refusal(503, "no-node", "the outcome is unknown: " + reason);
         }
         throw new Refusal(503, "unavailable", "the agent reaches no node: " + reason);
     }
