@@ -134,4 +134,27 @@ final class ArchiveIT {
         assertThat(version.status()).as(version.output()).isZero();
         assertThat(version.output()).contains("AOT Code Cache is empty");
     }
+
+    /** Checking the signature of Bouncy Castle's jar would take a third of a command's time. */
+    @Test
+    void theCacheOfGmHasTlsAndOpensNoSignedJar() throws IOException, InterruptedException {
+        Path lib = installation().lib();
+        assumeTrue(Files.exists(lib.resolve("cli/gm.aot")), "built without a cache");
+
+        Ended version = installation()
+                .run(List.of(
+                        lib.resolve("java/bin/java").toString(),
+                        "@" + lib.resolve("cli/jvm.args"),
+                        "-Xlog:class+load",
+                        "-XX:AOTCache=" + lib.resolve("cli/gm.aot"),
+                        "-Dgm.home=" + lib,
+                        "-jar",
+                        lib.resolve("cli/gm.jar").toString(),
+                        "version"));
+
+        assertThat(version.status()).isZero();
+        assertThat(version.output().lines())
+                .anyMatch(line -> line.endsWith(" sun.security.ssl.Finished source: shared objects file"))
+                .noneMatch(line -> line.contains("org.bouncycastle"));
+    }
 }

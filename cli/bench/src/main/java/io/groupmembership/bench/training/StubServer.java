@@ -2,6 +2,9 @@ package io.groupmembership.bench.training;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import io.groupmembership.cli.show.Json;
 import io.groupmembership.protocol.Release;
 import io.groupmembership.protocol.api.Groups;
@@ -15,14 +18,18 @@ import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.api.Removal;
 import io.groupmembership.protocol.api.View;
 import io.groupmembership.protocol.api.ViewChange;
+import io.groupmembership.protocol.tls.ReloadingTls;
+import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLParameters;
 
-/** Answers each request of the API with plausible data. */
+/** Answers each request of the API with plausible data, over TLS and with client certificates. */
 final class StubServer implements AutoCloseable {
     private static final Member MEMBER = new Member("a", "127.0.0.1:7000", 17, "node-1", true, Map.of("zone", "eu-1"));
     private static final String NOW = "2026-01-01T00:00:00Z";
@@ -33,15 +40,23 @@ final class StubServer implements AutoCloseable {
         this.server = server;
     }
 
-    static StubServer start() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    static StubServer start(TlsFiles files) throws IOException, TlsException {
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(ReloadingTls.of(files).sslContext()) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters tls = getSSLContext().getDefaultSSLParameters();
+                tls.setNeedClientAuth(true);
+                parameters.setSSLParameters(tls);
+            }
+        });
         server.createContext("/", StubServer::answer);
         server.start();
         return new StubServer(server);
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return "https://127.0.0.1:" + server.getAddress().getPort();
     }
 
     @Override

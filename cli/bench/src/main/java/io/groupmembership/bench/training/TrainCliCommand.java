@@ -1,14 +1,19 @@
 package io.groupmembership.bench.training;
 
+import io.groupmembership.certificates.CertificateRequest;
 import io.groupmembership.cli.CliFailure;
 import io.groupmembership.cli.ExitCode;
 import io.groupmembership.cli.Invocation;
+import io.groupmembership.cli.certs.CertificateDirectory;
 import io.groupmembership.cli.local.NodeLaunch;
+import io.groupmembership.protocol.tls.TlsException;
+import io.groupmembership.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +22,18 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs each command of gm once with simulated answers, in a JVM that records which classes it loads. */
-@Command(name = "cli", description = "Run every command once with simulated answers.")
+/** Runs the common commands of gm once with simulated answers, in a JVM that records which classes it loads. */
+@Command(name = "cli", description = "Run the common commands once with simulated answers.")
 final class TrainCliCommand implements Callable<Integer> {
     /** The timeout is long because the machine may be busy. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    private static final String NAME = "training";
+
+    /**
+     * Each line names a command, and none is certs. Otherwise, the cache has classes that use Bouncy Castle, and Java
+     * checks the signature of that jar at every start.
+     */
     private static final String REHEARSAL = """
             groups
             groups -A -o json
@@ -33,15 +44,18 @@ final class TrainCliCommand implements Callable<Integer> {
             watch demo --events 2
             policy demo --interval 5s
             explain demo a
+            history demo
+            drain demo a
             leave demo a
+            check
             kv put greeting hello
             kv get greeting
             kv cas greeting hello --version 1
             kv delete greeting
             members no-such-group
             status
-            --help
-            no-such-command
+            kv --help
+            members --no-such-option
             """;
 
     private final Invocation invocation;
@@ -57,14 +71,19 @@ final class TrainCliCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        try (StubServer server = StubServer.start()) {
+    public Integer call() throws IOException, InterruptedException, TlsException {
+        try (WorkDirectory work = WorkDirectory.create();
+                StubServer server = StubServer.start(issueCertificate(work.path()))) {
             ProcessBuilder gm = new ProcessBuilder(command())
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .redirectError(ProcessBuilder.Redirect.INHERIT);
             Map<String, String> environment = gm.environment();
             environment.keySet().removeIf(name -> name.startsWith("GM_"));
             environment.put("GM_SERVER", server.url());
+            TlsFiles files = TlsFiles.in(work.path().resolve(NAME));
+            environment.put("GM_CA", files.ca().toString());
+            environment.put("GM_CERTIFICATE", files.certificate().orElseThrow().toString());
+            environment.put("GM_KEY", files.key().orElseThrow().toString());
             Process rehearsal = gm.start();
             try (Writer commandLines = rehearsal.outputWriter()) {
                 commandLines.write(REHEARSAL);
@@ -84,6 +103,16 @@ final class TrainCliCommand implements Callable<Integer> {
             throw new CliFailure(ExitCode.ERROR, "the cache " + cache.get() + " was not created");
         }
         return ExitCode.OK;
+    }
+
+    /** The server and gm use the same certificate. */
+    private static TlsFiles issueCertificate(Path directory) throws IOException {
+        CertificateDirectory certificates = new CertificateDirectory(directory);
+        Duration lifetime = Duration.ofDays(1);
+        certificates.create(NAME, lifetime, Instant.now());
+        certificates.issue(
+                NAME, CertificateRequest.node(NAME, List.of(), List.of("127.0.0.1"), lifetime), true, Instant.now());
+        return TlsFiles.in(certificates.directory(NAME));
     }
 
     /** Uses the JVM arguments of gm, because a cache that was recorded with others may not work. */

@@ -6,11 +6,9 @@ import io.groupmembership.cli.Invocation;
 import io.groupmembership.cli.local.NodeLaunch;
 import io.groupmembership.protocol.tls.TlsException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -48,8 +46,8 @@ final class TrainClusterCommand implements Callable<Integer> {
         if (!operatorFiles.isEmpty() && !pods) {
             throw new CliFailure(ExitCode.USAGE, "--operator requires --pods");
         }
-        Path work = Files.createTempDirectory("gm-train");
-        try {
+        try (WorkDirectory directory = WorkDirectory.create()) {
+            Path work = directory.path();
             Optional<AotProgram> node = program("node", nodeFiles, work);
             Optional<AotProgram> agent = program("agent", agentFiles, work);
             Optional<AotProgram> operator = program("operator", operatorFiles, work);
@@ -59,8 +57,6 @@ final class TrainClusterCommand implements Callable<Integer> {
             }
             createCaches(
                     Stream.of(node, agent, operator).flatMap(Optional::stream).toList());
-        } finally {
-            delete(work);
         }
         return ExitCode.OK;
     }
@@ -93,16 +89,6 @@ final class TrainClusterCommand implements Callable<Integer> {
             if (!Files.exists(program.cache())) {
                 throw new CliFailure(ExitCode.ERROR, "the cache " + program.cache() + " was not created");
             }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
         }
     }
 }
