@@ -105,27 +105,30 @@ final class FakeMachine implements StartedResources.Part {
 
     /** Creates a pod on this machine. */
     Pod create(String name, Map<String, String> labels) {
-        Resource<Pod> pod = namespace
-                .client()
-                .resource(new PodBuilder()
-                        .withNewMetadata()
-                        .withName(name)
-                        .withNamespace(namespace.name())
-                        .withLabels(labels)
-                        .endMetadata()
-                        .withNewSpec()
-                        .withNodeName(NAME)
-                        .withAutomountServiceAccountToken(false)
-                        .addNewContainer()
-                        .withName("app")
-                        .withImage("app")
-                        .addNewPort()
-                        .withContainerPort(8080)
-                        .endPort()
-                        .endContainer()
-                        .endSpec()
-                        .build());
+        Resource<Pod> pod = namespace.client().resource(pod(name, labels));
         return untilAnswered(() -> pod.createOr(_ -> pod.get()));
+    }
+
+    /** Describes a pod on this machine, without creating it. */
+    Pod pod(String name, Map<String, String> labels) {
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace(namespace.name())
+                .withLabels(labels)
+                .endMetadata()
+                .withNewSpec()
+                .withNodeName(NAME)
+                .withAutomountServiceAccountToken(false)
+                .addNewContainer()
+                .withName("app")
+                .withImage("app")
+                .addNewPort()
+                .withContainerPort(8080)
+                .endPort()
+                .endContainer()
+                .endSpec()
+                .build();
     }
 
     /** Creates a running copy of a pod. It gets its labels only with its status, so the webhook is not called. */

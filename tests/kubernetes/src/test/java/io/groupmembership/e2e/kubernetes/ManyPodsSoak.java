@@ -13,6 +13,7 @@ import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ManyPodsSoak {
     private static final int PODS = Integer.getInteger("gm.pods", 10_000);
     private static final int GROUPS = Integer.getInteger("gm.groups", 10);
+    private static final int FIRST_PODS = 10;
     private static final Duration PHASE = Duration.ofSeconds(20);
     private static final String PLACEHOLDER = "placeholder";
 
@@ -96,7 +98,10 @@ class ManyPodsSoak {
                 .resources(io.groupmembership.crds.Group.class)
                 .inNamespace(namespace.name())
                 .watch(new ObjectWriteLog<>(this::written))) {
-            measure("all pods start", PODS, Duration.ZERO, this::start);
+            measureWebhook("an empty cluster");
+            measure("the first pods start", FIRST_PODS, PHASE, this::start);
+            measure("all pods start", PODS - FIRST_PODS, Duration.ZERO, i -> start(FIRST_PODS + i));
+            measureWebhook("a full cluster");
             measureSteadyState();
             operators.scale(0);
             operators.scale(1);
@@ -118,6 +123,32 @@ class ManyPodsSoak {
         String name = group.getMetadata().getName();
         shown(name).putIfAbsent(Objects.requireNonNullElse(group.getStatus().view(), 0L), System.nanoTime());
         shownPods.put(name, String.valueOf(group.getStatus().pods()));
+    }
+
+    /** Pods with and without the label take turns. A dry run calls the webhook, but stores nothing. */
+    private void measureWebhook(String where) {
+        int rounds = 101;
+        Pod plain = machine.pod("plain", Map.of());
+        Pod labelled = machine.pod("labelled", Map.of("groupmembership.io/group", group(0).name()));
+        double[] plainMillis = new double[rounds];
+        double[] labelledMillis = new double[rounds];
+        for (int i = 0; i < rounds; i++) {
+            plainMillis[i] = dryRunMillis(plain, 0);
+            labelledMillis[i] = dryRunMillis(labelled, 1);
+        }
+        Arrays.sort(plainMillis);
+        Arrays.sort(labelledMillis);
+        System.out.printf(
+                "creating a pod in %s takes %.1f ms with the label, and %.1f ms without%n",
+                where, labelledMillis[rounds / 2], plainMillis[rounds / 2]);
+    }
+
+    private double dryRunMillis(Pod pod, int sidecars) {
+        long start = System.nanoTime();
+        Pod admitted = namespace.client().resource(pod).dryRun().create();
+        double millis = (System.nanoTime() - start) / 1e6;
+        assertThat(admitted.getSpec().getInitContainers()).hasSize(sidecars);
+        return millis;
     }
 
     private void measureSteadyState() throws Exception {
