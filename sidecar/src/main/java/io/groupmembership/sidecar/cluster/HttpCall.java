@@ -7,6 +7,7 @@ import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.protocol.dns.RememberedName;
 import io.groupmembership.protocol.events.EventStream;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -65,7 +66,7 @@ public final class HttpCall implements Closeable {
     private Optional<AtomicReference<Optional<String>>> clusterHash = Optional.empty();
 
     private volatile boolean wasConnected;
-    private boolean wasResent;
+    private boolean lostKeptConnection;
     private final Map<String, String> headers = new HashMap<>();
     private boolean acceptsLargeHeaders;
     private int status;
@@ -136,9 +137,9 @@ public final class HttpCall implements Closeable {
         return wasConnected;
     }
 
-    /** Whether the request was sent twice. A refusal then does not prove that it had no effect. */
-    public boolean wasResent() {
-        return wasResent;
+    /** Whether the request was first sent on a kept connection that failed. It may have taken effect there. */
+    public boolean lostKeptConnection() {
+        return lostKeptConnection;
     }
 
     private synchronized DeadlineSocket current() {
@@ -171,10 +172,12 @@ public final class HttpCall implements Closeable {
                 setDeadline(endNanos);
                 return;
             } catch (IOException e) {
+                lostKeptConnection = true;
+                // connections mostly die together
+                keepAlive.orElseThrow().close();
                 if (endNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1)) {
                     throw e;
                 }
-                wasResent = true;
             }
         }
         DeadlineSocket connection = connect(connectTimeout, endNanos);
@@ -395,6 +398,13 @@ public final class HttpCall implements Closeable {
     /** Reads the body of a refusal. */
     public Problem problem() {
         return ClusterJson.problem(status, body);
+    }
+
+    /** Reads the body of a refusal, and keeps it for another reader. */
+    public Problem peekProblem() throws IOException {
+        byte[] bytes = bodyOfAtMost(MAX_SKIPPED_BYTES);
+        body = new ByteArrayInputStream(bytes);
+        return ClusterJson.problem(status, new ByteArrayInputStream(bytes));
     }
 
     public Optional<String> header(String name) {

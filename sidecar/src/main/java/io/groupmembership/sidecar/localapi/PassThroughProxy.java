@@ -4,6 +4,8 @@ import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.StoredResults;
+import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
@@ -256,7 +258,7 @@ final class PassThroughProxy {
 
     /**
      * The application must learn if a write's outcome is unknown, and can retry it with its key. The agent repeats a write
-     * only if it has such a key, and a kept connection has failed. After that, only a success proves anything.
+     * only if it has such a key, and a kept connection has failed. After that, only a stored result is final.
      */
     private HttpCall sendToNodes(
             NodeRequest request, byte[] value, CompletableFuture<Boolean> mayClose, ResponseWriter response)
@@ -288,7 +290,7 @@ final class PassThroughProxy {
                 }
                 boolean isFinal = isRead
                         ? call.status() < 500 || isLastNode
-                        : call.status() < 300 || !(mayHaveWritten || call.wasResent());
+                        : !(mayHaveWritten || call.lostKeptConnection()) || hasStoredResult(call);
                 if (isFinal) {
                     return call;
                 }
@@ -299,7 +301,7 @@ final class PassThroughProxy {
             }
             Closeables.closeQuietly(call);
             mayHaveWritten |= !isRead && call.wasConnected();
-            if (!isRead && call.wasConnected() && !call.wasResent()) {
+            if (!isRead && call.wasConnected() && !call.lostKeptConnection()) {
                 break;
             }
         }
@@ -307,5 +309,10 @@ final class PassThroughProxy {
             throw new Refusal(503, "no-node", "the outcome is unknown: " + reason);
         }
         throw new Refusal(503, "unavailable", "the agent reaches no node: " + reason);
+    }
+
+    private static boolean hasStoredResult(HttpCall call) throws IOException {
+        String code = call.status() < 300 ? "" : call.peekProblem().type().replace(Problem.TYPE_PREFIX, "");
+        return StoredResults.isStored(call.status(), code);
     }
 }

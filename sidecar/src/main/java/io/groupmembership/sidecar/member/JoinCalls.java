@@ -99,7 +99,7 @@ final class JoinCalls {
                 return false;
             }
             Problem problem = ClusterJson.problem(status, answer);
-            if (call.wasResent()) {
+            if (call.lostKeptConnection()) {
                 return state.apply(_ -> joinStage.onNoResponse(node + ": " + problem.detail(), true));
             }
             return state.apply(_ -> joinStage.onRefused(node, status, call.retryAfter(), problem, remoteNodes(call)));

@@ -85,8 +85,8 @@ class KeepAliveConnectionTest {
         call(200, 2);
         server.stop(0);
         server = serve(port, connections);
-        assertThat(call(200, 2).wasResent()).isTrue();
-        assertThat(call(200, 2).wasResent()).isFalse();
+        assertThat(call(200, 2).lostKeptConnection()).isTrue();
+        assertThat(call(200, 2).lostKeptConnection()).isFalse();
         assertThat(connections).hasSize(2);
     }
 

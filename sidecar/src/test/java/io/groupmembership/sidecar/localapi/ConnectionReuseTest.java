@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.ServerUrls.ServerUrl;
+import io.groupmembership.protocol.api.Problem;
 import io.groupmembership.sidecar.ManualClock;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.member.MemberPaths;
@@ -40,14 +41,16 @@ class ConnectionReuseTest {
     private final HttpServer node;
     private final SilencingRelay relay;
     private volatile int nodeStatus = 200;
+    private volatile String problemCode = "";
     private LocalApi api;
 
     ConnectionReuseTest() throws IOException {
         node = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0, "/", exchange -> {
             try (exchange) {
                 exchange.getRequestBody().readAllBytes();
-                exchange.sendResponseHeaders(nodeStatus, 2);
-                exchange.getResponseBody().write("{}".getBytes(ISO_8859_1));
+                byte[] body = ("{\"type\":\"" + Problem.TYPE_PREFIX + problemCode + "\"}").getBytes(ISO_8859_1);
+                exchange.sendResponseHeaders(nodeStatus, body.length);
+                exchange.getResponseBody().write(body);
             }
         });
         node.start();
@@ -93,23 +96,35 @@ class ConnectionReuseTest {
         assertThat(statusOf(request)).isEqualTo(200);
     }
 
-    @Test
-    void aWriteGoesToTheNextNodeIfTheFirstHasStopped() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteGoesToTheNextNodeIfTheFirstIsLost(boolean isSilent) throws IOException {
         api = agent(relay.port(), node.getAddress().getPort());
         assertThat(statusOf(READ)).isEqualTo(200);
         assertThat(relay.connections()).isOne();
-        relay.close();
+        if (isSilent) {
+            relay.silenceAllConnections();
+        } else {
+            relay.close();
+        }
 
         assertThat(statusOf(WRITE_WITH_KEY)).isEqualTo(200);
     }
 
-    @Test
-    void theRefusalOfARepeatedWriteSaysNothingAboutTheFirst() throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "412, precondition-failed, 412, precondition-failed",
+        "429, overloaded, 503, the outcome is unknown",
+        "507, cluster-full, 503, the outcome is unknown"
+    })
+    void theRefusalOfARepeatedWriteIsFinalOnlyIfTheClusterStoresIt(int refusal, String code, int status, String text)
+            throws IOException {
         assertThat(statusOf(READ)).isEqualTo(200);
         relay.reset();
-        nodeStatus = 429;
+        nodeStatus = refusal;
+        problemCode = code;
 
-        assertThat(send(WRITE_WITH_KEY)).startsWith("HTTP/1.1 503").contains("the outcome is unknown");
+        assertThat(send(WRITE_WITH_KEY)).startsWith("HTTP/1.1 " + status).contains(text);
     }
 
     @Test

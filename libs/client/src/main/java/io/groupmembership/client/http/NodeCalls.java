@@ -1,5 +1,6 @@
 package io.groupmembership.client.http;
 
+import io.groupmembership.protocol.StoredResults;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.CertificateException;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -33,13 +33,6 @@ public final class NodeCalls {
     private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
     private static final int MAX_CAUSE_DEPTH = 10;
-
-    /**
-     * The cluster does not store these refusals under the idempotency key, so another attempt may succeed. The empty
-     * code stands for a proxy's refusal.
-     */
-    private static final Set<String> UNSTORED_REFUSALS = Set.of(
-            "", "not-found", "older-node", "member-unavailable", "still-answering", "cluster-full", "namespace-limit");
 
     /** When to ask all nodes again. */
     public enum Retry {
@@ -112,7 +105,7 @@ public final class NodeCalls {
                 Answer answer = null;
                 try {
                     answer = transport.send(node, request, share(endNanos - System.nanoTime(), round.size() - i));
-                    if (mayHaveWritten && !isStoredResult(answer)) {
+                    if (mayHaveWritten && !StoredResults.isStored(answer.status(), answer.code())) {
                         throw new IOException(answer.described());
                     }
                     T result = reader.read(answer);
@@ -141,14 +134,6 @@ public final class NodeCalls {
         return failure instanceof Failure.Refused refused
                 ? refused.answer().isOutcomeUnknown()
                 : failure instanceof Failure.Broken;
-    }
-
-    /** Whether every attempt with the same idempotency key has this result, whenever it arrives. */
-    private static boolean isStoredResult(Answer answer) {
-        return switch (answer.status()) {
-            case 404, 409, 412, 422, 507 -> !UNSTORED_REFUSALS.contains(answer.code());
-            default -> answer.status() < 300;
-        };
     }
 
     private boolean shouldRetry(List<Failure> failures) {
