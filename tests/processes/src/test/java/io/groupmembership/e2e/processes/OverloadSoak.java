@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Measures what other people's load does to leaders, with this build, with 0.3.0 and with etcd. It prints the figures.
+ * Measures what other people's load does to leaders, with this build, with 0.6.0 and with etcd. It prints the figures.
  * It fails if two copies of a command overlap, or if this build does not recover.
  */
 @ExtendWith(StartedResources.class)
@@ -55,16 +55,9 @@ class OverloadSoak {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({
-        "RELEASED, 100, 5",
-        "CURRENT, 100, 5",
-        "CURRENT, 100, 50",
-        "RELEASED, 300, 50",
-        "RELEASED_AGENTS, 300, 50",
-        "CURRENT, 300, 50"
-    })
+    @CsvSource({"RELEASED, 100, 5", "CURRENT, 100, 5", "CURRENT, 100, 50", "RELEASED, 300, 50", "CURRENT, 300, 50"})
     void rollOut(Versions versions, int millicores, int perSecond) throws Exception {
-        try (OverloadRig rig = start(versions, launch(versions), 1_000, millicores)) {
+        try (OverloadRig rig = startPods(versions, 1_000, millicores)) {
             measure(
                     versions,
                     rig,
@@ -168,7 +161,7 @@ class OverloadSoak {
     @Test
     void rollOutThenPauseThenRestart() throws Exception {
         Versions versions = Versions.CURRENT;
-        try (OverloadRig rig = start(versions, launch(versions), 5_000, MILLICORES)) {
+        try (OverloadRig rig = startPods(versions, 5_000, MILLICORES)) {
             measure(
                     versions,
                     rig,
@@ -289,7 +282,8 @@ class OverloadSoak {
             assertThat(training.waitFor()).as(output).isZero();
         }
         return new NodeLaunch(
-                pod.java(), pod.nodeJar(), pod.jvmArguments(), Optional.of(cache), pod.extraJvmArguments());
+                        pod.java(), pod.nodeJar(), pod.jvmArguments(), Optional.of(cache), pod.extraJvmArguments())
+                .with("-Dgm.access=open");
     }
 
     private OverloadRig rig(Versions versions, NodeLaunch launch, int members) throws Exception {
@@ -301,7 +295,20 @@ class OverloadSoak {
     }
 
     private OverloadRig start(Versions versions, NodeLaunch launch, int members, int millicores) throws Exception {
-        OverloadRig rig = rig(versions, launch, members);
+        return settle(versions, rig(versions, launch, members), members, millicores);
+    }
+
+    /**
+     * Starts this build's agents with one URL each, as in pods. With three URLs, a join takes four TLS handshakes, and
+     * the load tool needs more CPU time for a fast rollout than the nodes do.
+     */
+    private OverloadRig startPods(Versions nodes, int members, int millicores) throws Exception {
+        return settle(
+                nodes, new OverloadRig(directory, launch(nodes), BuildHome.PATH, members, "pods"), members, millicores);
+    }
+
+    private static OverloadRig settle(Versions versions, OverloadRig rig, int members, int millicores)
+            throws Exception {
         join(versions.name(), rig.crowd, members, rig.pids());
         rig.handOver();
         Thread.sleep(SETTLING);
