@@ -14,17 +14,19 @@ final class ArchitectureTest {
             .importPackages("io.groupmembership.bench");
 
     @Test
-    void theLoadToolDependsOnlyOnTheCliTheAgentAndTheProtocol() {
+    void theLoadToolDependsOnlyOnTheCliTheAgentAndTheirLibraries() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.groupmembership.bench..",
+                        "io.groupmembership.certificates",
                         "io.groupmembership.cli..",
                         "io.groupmembership.client.http",
                         "io.groupmembership.protocol..",
                         "io.groupmembership.sidecar..",
                         "java..",
+                        "javax.net.ssl",
                         "com.sun.net.httpserver..",
                         "picocli..",
                         "org.HdrHistogram..",
