@@ -20,6 +20,9 @@ import java.util.random.RandomGenerator;
  * the agents of a failed node spread over all remaining nodes.
  */
 public final class NodeList {
+    /** A larger value may not fit into the send buffer, and would then block on a connection that has died silently. */
+    private static final int MAX_VALUE_BYTES_TO_REUSE = 8 * 1024;
+
     private final List<ServerUrl> nodes;
     private final NodeTransport transport;
     private final RandomGenerator random;
@@ -62,9 +65,11 @@ public final class NodeList {
         return call(node, hint.get().map(transport::with).orElse(transport)).reusing(keepAlive);
     }
 
-    /** Creates a call for a request of the application. It may use a kept connection if the request is repeatable. */
-    public HttpCall forwardingCall(ServerUrl node, NodeRequest request) {
-        return request.isRepeatable() ? call(node).reusing(forwarding) : call(node);
+    /** Creates a call for a request of the application. It may use a kept connection if it is repeatable and small. */
+    public HttpCall forwardingCall(ServerUrl node, NodeRequest request, int valueBytes) {
+        return request.isRepeatable() && valueBytes <= MAX_VALUE_BYTES_TO_REUSE
+                ? call(node).reusing(forwarding)
+                : call(node);
     }
 
     /** Sets the source of the hint that tells a busy node whether an {@link #idempotentCall} can wait. */

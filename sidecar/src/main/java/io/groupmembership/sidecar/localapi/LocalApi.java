@@ -186,7 +186,7 @@ public final class LocalApi implements Closeable {
         Optional<String> reason = Optional.empty();
         List<ServerUrl> candidates = nodes.currentFirst();
         for (ServerUrl node : candidates) {
-            try (HttpCall call = nodes.forwardingCall(node, request)) {
+            try (HttpCall call = nodes.forwardingCall(node, request, 0)) {
                 if (trySend(call, request, node.equals(candidates.getLast()))) {
                     handler.pass(call);
                     return;

@@ -3,14 +3,9 @@ package io.groupmembership.sidecar.localapi;
 import io.groupmembership.protocol.ClusterHeader;
 import io.groupmembership.protocol.HostPort;
 import io.groupmembership.protocol.Limits;
-import io.groupmembership.protocol.ServerUrls.ServerUrl;
-import io.groupmembership.protocol.StoredResults;
-import io.groupmembership.protocol.api.Problem;
-import io.groupmembership.sidecar.cluster.Closeables;
 import io.groupmembership.sidecar.cluster.HttpCall;
 import io.groupmembership.sidecar.cluster.NodeList;
 import io.groupmembership.sidecar.cluster.NodeRequest;
-import io.groupmembership.sidecar.member.ErrorLog;
 import io.groupmembership.sidecar.member.MemberPaths;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Passes an application's requests on to the nodes, with the agent's identity. The nodes decide what that identity may
@@ -36,9 +30,6 @@ final class PassThroughProxy {
 
     private static final int MAX_ACTIVE = 4;
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(2);
-
-    /** A larger value may not fit into the send buffer, and would then block on a connection that has died silently. */
-    private static final int MAX_VALUE_BYTES_TO_REUSE = 8 * 1024;
 
     /** Cuts off a client that sends or reads too slowly, and a node that does not read. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
@@ -256,63 +247,20 @@ final class PassThroughProxy {
         return new Refusal(429, "overloaded", "the agent is busy with other requests of its application");
     }
 
-    /**
-     * The application must learn if a write's outcome is unknown, and can retry it with its key. The agent repeats a write
-     * only if it has such a key, and a kept connection has failed. After that, only a stored result is final.
-     */
     private HttpCall sendToNodes(
             NodeRequest request, byte[] value, CompletableFuture<Boolean> mayClose, ResponseWriter response)
             throws IOException, Refusal {
-        List<ServerUrl> candidates = nodes.currentFirst();
-        List<HttpCall> attempts = candidates.stream()
-                .map(node -> value.length <= MAX_VALUE_BYTES_TO_REUSE
-                        ? nodes.forwardingCall(node, request)
-                        : nodes.call(node))
-                .toList();
-        // also ends a write that blocks, and a stream that nobody reads any more
-        AtomicBoolean closed = new AtomicBoolean();
+        ForwardedRequest forwarded = new ForwardedRequest(nodes, request, value);
         response.whenDisconnected(() -> {
-            closed.set(mayClose.join());
-            attempts.forEach(Closeables::closeQuietly);
+            mayClose.join();
+            forwarded.cancel();
         });
-        boolean isRead = request.method().equals("GET");
-        boolean mayHaveWritten = false;
-        String reason = "";
-        for (HttpCall call : attempts) {
-            if (closed.get()) {
-                break;
-            }
-            boolean isLastNode = call.node().equals(candidates.getLast());
-            try {
-                ForwardingTimeouts.send(call, request, value, isLastNode);
-                if (call.status() >= 500) {
-                    nodes.onFailure(call.node());
-                }
-                boolean isFinal = isRead
-                        ? call.status() < 500 || isLastNode
-                        : !(mayHaveWritten || call.lostKeptConnection()) || hasStoredResult(call);
-                if (isFinal) {
-                    return call;
-                }
-                reason = call.node() + ": " + call.problem().detail();
-            } catch (IOException e) {
-                nodes.onFailure(call.node());
-                reason = call.node() + ": " + ErrorLog.describe(e);
-            }
-            Closeables.closeQuietly(call);
-            mayHaveWritten |= !isRead && call.wasConnected();
-            if (!isRead && call.wasConnected() && !call.lostKeptConnection()) {
-                break;
-            }
+        try {
+            return forwarded.send();
+        } catch (ForwardedRequest.Unanswered e) {
+            throw e.mayHaveWritten()
+                    ? new Refusal(503, "no-node", "the outcome is unknown: " + e.getMessage())
+                    : new Refusal(503, "unavailable", "the agent reaches no node: " + e.getMessage());
         }
-        if (mayHaveWritten) {
-            throw new Refusal(503, "no-node", "the outcome is unknown: " + reason);
-        }
-        throw new Refusal(503, "unavailable", "the agent reaches no node: " + reason);
-    }
-
-    private static boolean hasStoredResult(HttpCall call) throws IOException {
-        String code = call.status() < 300 ? "" : call.peekProblem().type().replace(Problem.TYPE_PREFIX, "");
-        return StoredResults.isStored(call.status(), code);
     }
 }

@@ -128,6 +128,21 @@ class ConnectionReuseTest {
     }
 
     @Test
+    void aReadGoesToTheNextNodeWithoutTheBodyOfAFailure() throws IOException {
+        try (ServerSocket failing = new ServerSocket(0, 1, LOOPBACK)) {
+            api = agent(failing.getLocalPort(), node.getAddress().getPort());
+            Socket application = begin(READ);
+            application.setSoTimeout((int) ForwardingTimeouts.TIMEOUT.toMillis() - 1_000);
+            try (Socket fromAgent = failing.accept()) {
+                fromAgent.getOutputStream().write("HTTP/1.1 503 \r\nContent-Length: 9\r\n\r\n".getBytes(ISO_8859_1));
+
+                assertThat(new String(application.getInputStream().readAllBytes(), ISO_8859_1))
+                        .startsWith("HTTP/1.1 200");
+            }
+        }
+    }
+
+    @Test
     void theAgentClosesAnUnusedConnection() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
             api = agent(server.getLocalPort());

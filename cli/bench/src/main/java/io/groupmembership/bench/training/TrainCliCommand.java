@@ -72,15 +72,23 @@ final class TrainCliCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, TlsException {
-        try (WorkDirectory work = WorkDirectory.create();
-                StubServer server = StubServer.start(issueCertificate(work.path()))) {
+        try (WorkDirectory work = WorkDirectory.create()) {
+            rehearse(issueCertificate(work.path()));
+        }
+        if (cache.filter(file -> !Files.exists(file)).isPresent()) {
+            throw new CliFailure(ExitCode.ERROR, "the cache " + cache.get() + " was not created");
+        }
+        return ExitCode.OK;
+    }
+
+    private void rehearse(TlsFiles files) throws IOException, InterruptedException, TlsException {
+        try (StubServer server = StubServer.start(files)) {
             ProcessBuilder gm = new ProcessBuilder(command())
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .redirectError(ProcessBuilder.Redirect.INHERIT);
             Map<String, String> environment = gm.environment();
             environment.keySet().removeIf(name -> name.startsWith("GM_"));
             environment.put("GM_SERVER", server.url());
-            TlsFiles files = TlsFiles.in(work.path().resolve(NAME));
             environment.put("GM_CA", files.ca().toString());
             environment.put("GM_CERTIFICATE", files.certificate().orElseThrow().toString());
             environment.put("GM_KEY", files.key().orElseThrow().toString());
@@ -99,10 +107,6 @@ final class TrainCliCommand implements Callable<Integer> {
                 throw new CliFailure(ExitCode.ERROR, "the rehearsal of gm exited with status " + status);
             }
         }
-        if (cache.filter(file -> !Files.exists(file)).isPresent()) {
-            throw new CliFailure(ExitCode.ERROR, "the cache " + cache.get() + " was not created");
-        }
-        return ExitCode.OK;
     }
 
     /** The server and gm use the same certificate. */
