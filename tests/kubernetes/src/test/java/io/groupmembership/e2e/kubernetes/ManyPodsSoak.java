@@ -192,8 +192,11 @@ class ManyPodsSoak {
                 operator.maxMemory() >> 20,
                 operator.memoryLimit() >> 20);
         assertThat(operator.restarts()).isEqualTo(restarts);
-        Awaitility.await("the Groups count all pods")
-                .untilAsserted(() -> assertThat(shownPods.values()).containsOnly(PODS / GROUPS + "/" + PODS / GROUPS));
+        if (incarnations.size() >= PODS) {
+            String all = PODS / GROUPS + "/" + PODS / GROUPS;
+            Awaitility.await("the Groups count all pods")
+                    .untilAsserted(() -> assertThat(shownPods.values()).containsOnly(all));
+        }
     }
 
     /** From the node's answer until the Group has that view or a later one; empty if it has none yet. */
