@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pushes tiny images and the real charts to a registry on loopback, which has the habits of hosted registries. */
 @Needs({"registry", "go-or-micromamba"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class PushIT {
     private static final String FUNCTIONS = "GM_HOME=$PWD; say() { echo \"$*\"; }; source deploy/scripts/gm-push\n";
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link ChoiceSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class ChoiceMutationTest {
     private static final int SEEDS = 500;
 

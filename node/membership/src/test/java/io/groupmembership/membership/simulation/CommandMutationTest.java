@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link CommandSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class CommandMutationTest {
     private static final int SEEDS = 500;
 

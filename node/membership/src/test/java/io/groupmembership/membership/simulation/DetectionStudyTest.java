@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short form of {@link DetectionStudy}. */
-@Tag("slow")
+@Tag("long")
 class DetectionStudyTest {
     static List<DetectionStudy.Profile> profiles() {
         return List.of(DetectionStudy.Profile.DEFAULT, DetectionStudy.Profile.FAST);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link LeadSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class LeadMutationTest {
     private static final int SEEDS = 1_000;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link LivenessSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class LivenessMutationTest {
     private static final int SEEDS = 500;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link MixedSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class MixedMutationTest {
     /**
      * @param property the beginning of the violation that it must cause

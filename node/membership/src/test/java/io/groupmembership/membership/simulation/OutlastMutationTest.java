@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link OutlastSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class OutlastMutationTest {
     private static final int SEEDS = 500;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link SeatSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class SeatMutationTest {
     private static final int SEEDS = 300;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The schedules of {@link ShardSimulationTest} detect each broken rule. */
-@Tag("slow")
+@Tag("long")
 class ShardMutationTest {
     private static final int SEEDS = 300;
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -20,6 +21,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** The {@link ContainerCheck} fails the tests of a class that knows nothing of it, even if their pods are gone. */
 @Needs({"docker-or-cluster", "apt", "musl-or-image", "go-or-image"})
+@Tag("long")
 class ContainerCheckIT {
     @Test
     void onlyTheTestsWithUndeclaredIncidentsFail() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The agent of an idle member holds no connection, and still learns all that concerns it. */
 @ExtendWith(StartedResources.class)
 @Needs("cc")
+@Tag("long")
 class IdleMembersIT {
     private static final String ESTABLISHED = "01";
 

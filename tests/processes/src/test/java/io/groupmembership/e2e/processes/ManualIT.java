@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The manual's commands, typed one after the other as they stand there, print what the manual says. */
 @ExtendWith(StartedResources.class)
 @Needs({"root", "ip", "cc", "curl", "python", "pkill"})
+@Tag("long")
 class ManualIT {
     private static final Path DOCS = BuildHome.PATH.resolve("docs");
 

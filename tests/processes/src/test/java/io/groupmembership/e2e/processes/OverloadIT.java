@@ -8,6 +8,7 @@ import io.groupmembership.e2e.client.StartedResources;
 import io.groupmembership.testing.Needs;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @ExtendWith(StartedResources.class)
 @Needs("root")
 @Isolated("the nodes' quotas and the crowd leave no processor time to other classes")
+@Tag("long")
 class OverloadIT {
     private static final int BATCH = 100;
 

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is shipped for Prometheus and Grafana, in front of a real Prometheus. */
 @ExtendWith(StartedResources.class)
 @Needs("prometheus")
+@Tag("long")
 class PrometheusIT {
     private static final Path MONITORING = BuildHome.PATH.resolve("deploy/monitoring");
     private static final Path DOCUMENTS = BuildHome.PATH.resolve("docs");

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Standbys with a check of their own, on a machine and beside a pod's launcher. */
 @ExtendWith(StartedResources.class)
 @Needs("cc")
+@Tag("long")
 class StandbyCheckIT {
     @TempDir
     static Path directory;

@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A team that may see one namespace uses the page, with names as Kubernetes makes them. */
 @ExtendWith(StartedResources.class)
 @Needs("chromium")
+@Tag("long")
 class TeamPageIT {
     private static final String NAMESPACE = "production-europe";
     private static final String GROUP = "checkout-service-workers";

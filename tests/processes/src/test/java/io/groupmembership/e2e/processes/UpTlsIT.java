@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code gm up --tls}, and everything that is called over it: commands, agents, administration. */
 @ExtendWith(StartedResources.class)
+@Tag("long")
 class UpTlsIT {
     @TempDir
     static Path directory;
