@@ -128,7 +128,7 @@ public final class AgentlessPodJoiner {
             case JoinMethod.Operator _ when namespace.isEmpty() -> {}
             case JoinMethod.Operator method -> {
                 try {
-                    GroupPlacement placement = placements.read(pod.namespace(), pod.group());
+                    GroupPlacement placement = placements.read(pod.namespace(), pod.group(), Optional.empty());
                     ClusterBinding binding = cache.clusterBinding(pod.namespace(), pod.group());
                     switch (method.choose(namespace.get(), clusters, placement.clusters(), binding)) {
                         case JoinMethod.None(String reason) -> reportNotJoined(pod, EventWriter.Type.WARNING, reason);

@@ -74,7 +74,7 @@ final class ForwardedRequest {
         for (HttpCall call : attempts) {
             if (!isCancelled && getsResponse(call)) {
                 boolean isRepetition = mayHaveWritten || call.lostKeptConnection();
-                if (!isRepetition || hasStoredResult(call)) {
+                if (!isRepetition || acceptRepetition(call)) {
                     return call;
                 }
             }
@@ -96,11 +96,13 @@ final class ForwardedRequest {
         }
         if (call.status() >= 500) {
             nodes.onFailure(call.node());
+            lastFailure = call.node() + ": status " + call.status();
         }
         return true;
     }
 
-    private boolean hasStoredResult(HttpCall call) {
+    /** Accepts the response to a repeated write if it is the stored result, and otherwise records it as a failure. */
+    private boolean acceptRepetition(HttpCall call) {
         if (call.status() < 300) {
             return true;
         }

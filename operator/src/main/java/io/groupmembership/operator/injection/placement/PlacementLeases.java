@@ -13,6 +13,7 @@ import io.groupmembership.crds.ApiGroup;
 import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.kubernetes.ClusterKey;
 import io.groupmembership.operator.kubernetes.OwnershipGuard;
+import io.groupmembership.protocol.Names;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -42,6 +43,8 @@ public final class PlacementLeases {
     /** All pods of a group have one cluster, so a large group need not be read whole. */
     private static final long MAX_PODS_READ = 100;
 
+    private static final String NOT_ENDED = "status.phase!=Succeeded,status.phase!=Failed";
+
     private final KubernetesClient client;
     private final NonNamespaceOperation<Lease, LeaseList, Resource<Lease>> leases;
     private final InstantSource clock;
@@ -55,12 +58,16 @@ public final class PlacementLeases {
     /**
      * Reads a group's placement from the API server. Both this and the result's {@code tryReserve} may throw a
      * {@link KubernetesClientException}.
+     *
+     * @param memberId that of any member of the group. It only saves time, and may be outdated or made up
      */
-    public GroupPlacement read(String namespace, String group) {
+    public GroupPlacement read(String namespace, String group, Optional<String> memberId) {
         Optional<Lease> lease =
                 Optional.ofNullable(leases.withName(name(namespace, group)).get());
         Set<ClusterKey> clusters = lease.filter(found -> isYounger(found, LEASE_DURATION))
                 .map(found -> holders(found, namespace))
+                .or(() -> memberId.flatMap(name -> clusterOfPod(namespace, group, name))
+                        .map(Set::of))
                 .orElseGet(() -> clustersOfPods(namespace, group));
         return new GroupPlacement(
                 clusters,
@@ -92,18 +99,23 @@ public final class PlacementLeases {
     }
 
     /**
+     * Finds the cluster of one pod of the group, if it exists and has a sidecar. The API server reads only this pod,
+     * whereas a search by the label goes through the whole namespace.
+     */
+    private Optional<ClusterKey> clusterOfPod(String namespace, String group, String name) {
+        return Names.memberIdProblem(name).isPresent()
+                ? Optional.empty()
+                : listPods(namespace, group, "metadata.name=" + name + "," + NOT_ENDED).stream()
+                        .findFirst()
+                        .flatMap(MemberPod::sidecarCluster);
+    }
+
+    /**
      * Finds the clusters of the group's existing pods. A pod that is being deleted counts, because it may still lead.
      * Pods without a sidecar never lead, so they count only if there are no others.
      */
     private Set<ClusterKey> clustersOfPods(String namespace, String group) {
-        List<Pod> pods = client.pods()
-                .inNamespace(namespace)
-                .list(new ListOptionsBuilder()
-                        .withLabelSelector(MemberPod.GROUP_LABEL + "=" + group)
-                        .withFieldSelector("status.phase!=Succeeded,status.phase!=Failed")
-                        .withLimit(MAX_PODS_READ)
-                        .build())
-                .getItems();
+        List<Pod> pods = listPods(namespace, group, NOT_ENDED);
         Set<ClusterKey> ofSidecars = pods.stream()
                 .flatMap(pod -> MemberPod.sidecarCluster(pod).stream())
                 .collect(Collectors.toSet());
@@ -113,6 +125,17 @@ public final class PlacementLeases {
                         .limit(1)
                         .collect(Collectors.toSet())
                 : ofSidecars;
+    }
+
+    private List<Pod> listPods(String namespace, String group, String fieldSelector) {
+        return client.pods()
+                .inNamespace(namespace)
+                .list(new ListOptionsBuilder()
+                        .withLabelSelector(MemberPod.GROUP_LABEL + "=" + group)
+                        .withFieldSelector(fieldSelector)
+                        .withLimit(MAX_PODS_READ)
+                        .build())
+                .getItems();
     }
 
     private boolean write(Optional<Lease> before, String namespace, String group, Stream<ClusterKey> clusters) {

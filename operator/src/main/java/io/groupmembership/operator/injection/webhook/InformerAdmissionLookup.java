@@ -37,7 +37,8 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
     /** No pod waits for these. Without them, Kubernetes refuses only the pods whose sidecar does not fit. */
     private final List<SharedIndexInformer<LimitRange>> limitRanges;
 
-    private record GroupInfo(String namespace, String name, String resourceVersion, KnownGroup known)
+    private record GroupInfo(
+            String namespace, String name, String resourceVersion, KnownGroup known, Optional<String> oldestMemberId)
             implements SlimInformer.Info {
         static GroupInfo of(Group group) {
             ObjectMeta metadata = group.getMetadata();
@@ -47,7 +48,8 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
                     metadata.getResourceVersion(),
                     new KnownGroup(
                             group.getSpec(),
-                            ClusterBinding.of(metadata.getNamespace(), group.getSpec(), group.getStatus())));
+                            ClusterBinding.of(metadata.getNamespace(), group.getSpec(), group.getStatus())),
+                    group.getStatus().memberIds().stream().findFirst());
         }
     }
 
@@ -108,7 +110,7 @@ public final class InformerAdmissionLookup implements AdmissionLookup, AutoClose
 
     @Override
     public GroupPlacement placement(String namespace, String group) {
-        return placements.read(namespace, group);
+        return placements.read(namespace, group, groups.get(namespace, group).flatMap(GroupInfo::oldestMemberId));
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,10 +99,11 @@ class ManyPodsSoak {
                 .resources(io.groupmembership.crds.Group.class)
                 .inNamespace(namespace.name())
                 .watch(new ObjectWriteLog<>(this::written))) {
-            measureWebhook("an empty cluster");
+            measureWebhook("an empty cluster", group(0).name());
             measure("the first pods start", FIRST_PODS, PHASE, this::start);
             measure("all pods start", PODS - FIRST_PODS, Duration.ZERO, i -> start(FIRST_PODS + i));
-            measureWebhook("a full cluster");
+            measureWebhook("a full cluster", group(0).name());
+            measureWebhook("a new group of a full cluster", "new");
             measureSteadyState();
             operators.scale(0);
             operators.scale(1);
@@ -126,10 +128,10 @@ class ManyPodsSoak {
     }
 
     /** Pods with and without the label take turns. A dry run calls the webhook, but stores nothing. */
-    private void measureWebhook(String where) {
+    private void measureWebhook(String where, String group) {
         int rounds = 101;
         Pod plain = machine.pod("plain", Map.of());
-        Pod labelled = machine.pod("labelled", Map.of("groupmembership.io/group", group(0).name()));
+        Pod labelled = machine.pod("labelled", Map.of("groupmembership.io/group", group));
         double[] plainMillis = new double[rounds];
         double[] labelledMillis = new double[rounds];
         for (int i = 0; i < rounds; i++) {
@@ -192,11 +194,13 @@ class ManyPodsSoak {
                 operator.maxMemory() >> 20,
                 operator.memoryLimit() >> 20);
         assertThat(operator.restarts()).isEqualTo(restarts);
-        if (incarnations.size() >= PODS) {
-            String all = PODS / GROUPS + "/" + PODS / GROUPS;
-            Awaitility.await("the Groups count all pods")
-                    .untilAsserted(() -> assertThat(shownPods.values()).containsOnly(all));
-        }
+        Map<String, String> counts = incarnations.keySet().stream()
+                .filter(number -> number < PODS)
+                .collect(Collectors.groupingBy(
+                        number -> group(number).name(),
+                        Collectors.collectingAndThen(Collectors.counting(), pods -> pods + "/" + pods)));
+        Awaitility.await("the Groups count all pods")
+                .untilAsserted(() -> assertThat(shownPods).containsAllEntriesOf(counts));
     }
 
     /** From the node's answer until the Group has that view or a later one; empty if it has none yet. */
