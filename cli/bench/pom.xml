@@ -6,6 +6,7 @@
   <name>cli/bench</name>
   <dependencies>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-cli</artifactId></dependency>
+    <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-certificates</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-protocol</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-sidecar</artifactId></dependency>
     <dependency><groupId>io.groupmembership</groupId><artifactId>groupmembership-agent-rules</artifactId></dependency>

@@ -108,7 +108,8 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: groupmembership-webhook}
 ---
-# Called only for new pods with the label, and for Services that ask to reach only a leader.
+# Called only for new pods with the label, for pods with a sidecar that get the label or another value of it, and for
+# Services that ask to reach only a leader.
 # Only the controller sets caBundle.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -128,13 +129,21 @@ webhooks:
     objectSelector:
       matchExpressions:
         - {key: groupmembership.io/group, operator: Exists}
+    matchConditions:
+      - name: created-or-labelled
+        expression: >-
+          request.operation == 'CREATE'
+          || has(object.metadata.labels) && 'groupmembership.io/group' in object.metadata.labels
+          && !(has(oldObject.metadata.labels) && 'groupmembership.io/group' in oldObject.metadata.labels
+          && oldObject.metadata.labels['groupmembership.io/group'] == object.metadata.labels['groupmembership.io/group'])
+          && has(object.spec.initContainers) && object.spec.initContainers.exists(c, c.name == 'groupmembership')
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name
           operator: NotIn
           values: [kube-system]
     rules:
-      - operations: [CREATE]
+      - operations: [CREATE, UPDATE]
         apiGroups: [""]
         apiVersions: [v1]
         resources: [pods]

@@ -63,7 +63,7 @@ class WebhookManifestTest {
         assertThat(webhook.at("/namespaceSelector/matchExpressions/0/values"))
                 .extracting(JsonNode::asText)
                 .containsExactly("kube-system");
-        assertThat(webhook.at("/rules/0/operations").toString()).isEqualTo("[\"CREATE\"]");
+        assertThat(webhook.at("/rules/0/operations").toString()).isEqualTo("[\"CREATE\",\"UPDATE\"]");
         assertThat(webhook.at("/rules/0/resources").toString()).isEqualTo("[\"pods\"]");
         assertThat(webhook.path("failurePolicy").asText()).isEqualTo("Fail");
         assertThat(webhook.at("/clientConfig/caBundle").isMissingNode()).isTrue();

@@ -192,6 +192,12 @@ public final class MemberPod {
                 .map(url -> new ClusterKey(url.group(2), url.group(1)));
     }
 
+    /** Whether the label names another group than the one that the sidecar joins. Such a pod is in neither. */
+    public static boolean isRelabelled(Pod pod) {
+        Optional<String> joined = sidecarSetting(pod, GROUP_VARIABLE);
+        return joined.isPresent() && !joined.equals(group(pod));
+    }
+
     /** When the pod was restored from a backup; empty if it was not. */
     public static Optional<Instant> restoredAt(Pod pod) {
         return labels(pod).containsKey(RESTORE_LABEL)

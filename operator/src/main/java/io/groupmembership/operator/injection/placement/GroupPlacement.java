@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /**
  * The clusters that a group's pods use, including those that were admitted but are not stored yet.
  *
- * @param clusters more than one only if an older operator has split the group
+ * @param clusters more than one only if an older operator, or a pod that the webhook has not seen, has split the group
  * @param tryReserve records that a pod joins this cluster. It returns false if another choice came first: read the
  *     placement again
  */

@@ -128,14 +128,18 @@ public final class PlacementLeases {
     }
 
     private List<Pod> listPods(String namespace, String group, String fieldSelector) {
-        return client.pods()
+        return client
+                .pods()
                 .inNamespace(namespace)
                 .list(new ListOptionsBuilder()
                         .withLabelSelector(MemberPod.GROUP_LABEL + "=" + group)
                         .withFieldSelector(fieldSelector)
                         .withLimit(MAX_PODS_READ)
                         .build())
-                .getItems();
+                .getItems()
+                .stream()
+                .filter(pod -> !MemberPod.isRelabelled(pod))
+                .toList();
     }
 
     private boolean write(Optional<Lease> before, String namespace, String group, Stream<ClusterKey> clusters) {

@@ -33,7 +33,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Answers an AdmissionReview (admission.k8s.io/v1). Every request gets an answer: an error if the body is not a review,
- * permission if it is about neither a new pod nor a Service, a refusal if the pod is unreadable.
+ * permission if it is about neither a pod nor a Service, a refusal if the pod is unreadable.
  */
 final class AdmissionHandler {
     private static final Logger LOG = Logger.getLogger(AdmissionHandler.class);
@@ -68,12 +68,13 @@ final class AdmissionHandler {
         if (isAbout("services", request)) {
             return reviewService(uid, request);
         }
-        return isAbout("pods", request)
-                        && "CREATE".equals(request.path("operation").asText())
+        String operation = request.path("operation").asText();
+        return isAbout("pods", request) && List.of("CREATE", "UPDATE").contains(operation)
                 ? answer(
                         uid,
                         request.path("namespace").asText(),
                         request.path("object"),
+                        operation.equals("CREATE"),
                         request.path("dryRun").asBoolean())
                 : reviewed(allowed(uid), "notOurs");
     }
@@ -104,7 +105,8 @@ final class AdmissionHandler {
                 && request.path("subResource").asText().isEmpty();
     }
 
-    private AdmissionAnswer answer(String uid, String namespace, JsonNode object, boolean dryRun) {
+    /** @param isNew false for a change of the pod's label, which is the only update that the API server sends */
+    private AdmissionAnswer answer(String uid, String namespace, JsonNode object, boolean isNew, boolean dryRun) {
         Pod pod;
         try {
             pod = JSON.treeToValue(object, Pod.class);
@@ -114,9 +116,12 @@ final class AdmissionHandler {
         if (pod == null || !object.path("spec").isObject() || namespace.isEmpty()) {
             return unreadable(uid);
         }
+        if (!isNew && (MemberPod.sidecarCluster(pod).isEmpty() || MemberPod.isRelabelled(pod))) {
+            return reviewed(allowed(uid), "notOurs");
+        }
         return switch (lookup.read(namespace)) {
             case Result.Unknown(String reason) -> unavailable(uid, reason);
-            case Result.Known known -> reviewPod(uid, pod, object, known, dryRun);
+            case Result.Known known -> reviewPod(uid, pod, object, known, isNew, dryRun);
         };
     }
 
@@ -130,14 +135,16 @@ final class AdmissionHandler {
      * Decides about the pod and reserves its cluster. It retries if another pod of the group reserved one first, and
      * returns empty if that keeps happening.
      */
-    private Optional<InjectionDecision> decide(Pod pod, Result.Known known, boolean dryRun) {
+    private Optional<InjectionDecision> decide(Pod pod, Result.Known known, boolean isNew, boolean dryRun) {
         Optional<String> group =
                 MemberPod.group(pod).filter(name -> Names.groupProblem(name).isEmpty());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             GroupPlacement placement = group.map(
                             name -> lookup.placement(known.namespace().name(), name))
                     .orElse(GroupPlacement.NONE);
-            InjectionDecision decision = InjectionDecision.of(pod, known, placement.clusters(), settings);
+            InjectionDecision decision = isNew
+                    ? InjectionDecision.of(pod, known, placement.clusters(), settings)
+                    : InjectionDecision.ofRestoredLabel(pod, placement.clusters());
             if (dryRun
                     || decision.cluster(pod).map(placement.tryReserve()::test).orElse(true)) {
                 return Optional.of(decision);
@@ -146,13 +153,14 @@ final class AdmissionHandler {
         return Optional.empty();
     }
 
-    private AdmissionAnswer reviewPod(String uid, Pod pod, JsonNode object, Result.Known known, boolean dryRun) {
+    private AdmissionAnswer reviewPod(
+            String uid, Pod pod, JsonNode object, Result.Known known, boolean isNew, boolean dryRun) {
         Optional<Container> damaged = MemberPod.sidecarWithoutRestartPolicy(pod);
         damaged.ifPresent(sidecar -> sidecar.setRestartPolicy("Always"));
         InjectionDecision decision;
         ArrayNode patch;
         try {
-            Optional<InjectionDecision> made = decide(pod, known, dryRun);
+            Optional<InjectionDecision> made = decide(pod, known, isNew, dryRun);
             if (made.isEmpty()) {
                 return unavailable(uid, "other pods of the group are choosing its cluster");
             }

@@ -129,6 +129,16 @@ public sealed interface InjectionDecision {
         }
     }
 
+    /** Decides about an existing pod that gets its label back. Its group may have moved to another cluster meanwhile. */
+    static InjectionDecision ofRestoredLabel(Pod pod, Set<ClusterKey> clustersOfPods) {
+        try {
+            ClusterChoice.checkSameCluster(MemberPod.sidecarCluster(pod).orElseThrow(), clustersOfPods);
+            return new AlreadyInjected();
+        } catch (AdmissionDeniedException e) {
+            return new Refuse(e.denial());
+        }
+    }
+
     private static InjectionPlan plan(
             Pod pod,
             String group,

@@ -39,10 +39,14 @@ class PlacementLeasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"deleted", "of-another-group", "without-sidecar", "a,b"})
+    @ValueSource(strings = {"deleted", "of-another-group", "relabelled", "without-sidecar", "a,b"})
     void onlyAPodOfTheGroupWithASidecarDecidesAlone(String memberId) {
         create(podWithSidecar("web-1", "web", DEMO));
         create(podWithSidecar("of-another-group", "jobs", OTHER));
+        create(podWithSidecar("relabelled", "jobs", OTHER)
+                .editMetadata()
+                .addToLabels(MemberPod.GROUP_LABEL, "web")
+                .endMetadata());
         create(pod("without-sidecar", "web", OTHER));
 
         assertThat(clusters(memberId)).containsExactly(DEMO);
@@ -87,6 +91,10 @@ class PlacementLeasesTest {
                 .addNewEnv()
                 .withName(MemberPod.SERVER_VARIABLE)
                 .withValue("https://" + cluster.name() + ".shop.svc:7700")
+                .endEnv()
+                .addNewEnv()
+                .withName(MemberPod.GROUP_VARIABLE)
+                .withValue(group)
                 .endEnv()
                 .endInitContainer()
                 .endSpec();

@@ -176,7 +176,7 @@ class AdmissionHandlerTest {
     }
 
     @Test
-    void anythingButAPodCreationIsAllowedUnchanged() throws IOException {
+    void anythingButANewPodOrARestoredLabelIsAllowedUnchanged() throws IOException {
         ObjectNode update = review(pod("refused-host-network"));
         ((ObjectNode) update.get("request")).put("operation", "UPDATE");
         ObjectNode status = review(pod("refused-host-network"));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,7 @@ class SharingIT {
     private static final String ADMIN = "--as=admin-of-the-namespace";
     private static final String DRY = "--dry-run=server";
     private static final String CLUSTER = "groupmembership.io/cluster";
+    private static final String GROUP = "groupmembership.io/group";
     private static final String SHARED = "sharing-platform/shared";
     private static final String TRUST = "trust.groupmembership.io/sharing-platform";
     private static final String AGREED = "{from: Selector, selector: {matchLabels: {" + TRUST + ": 'true'}}}";
@@ -132,6 +134,49 @@ class SharingIT {
     }
 
     @Test
+    void aPodGetsItsLabelBackOnlyIfItsGroupHasNotMoved() {
+        create("returns", "returns", SHARED);
+        team.kubectl("label", "pod/returns", GROUP + "-");
+        team.kubectl("label", "pod/returns", GROUP + "=returns");
+        team.kubectl("label", "pod/returns", GROUP + "-");
+        deleteClaim("returns");
+        create("successor", "returns", "own");
+
+        assertThatThrownBy(() -> team.kubectl("label", "pod/returns", GROUP + "=returns"))
+                .hasMessageContaining("the group has pods in cluster sharing-team/own");
+    }
+
+    @Test
+    void aSidecarOfAnotherGroupDoesNotOpenAGroupToItsCluster() {
+        create("resident", "closed", "own");
+        create("visitor", "open", SHARED);
+        team.kubectl("label", "--overwrite", "pod/visitor", GROUP + "=closed");
+        deleteClaim("closed");
+
+        assertThatThrownBy(() -> create("follower", "closed", SHARED))
+                .hasMessageContaining("the group has pods in cluster sharing-team/own");
+    }
+
+    @Test
+    void withoutTheWebhookAPodCanStillChangeAndLoseItsLabel() {
+        create("edited", "edited", SHARED);
+        SystemDeployment webhook = SystemDeployment.webhook();
+        webhook.scale(0);
+        try {
+            team.kubectl("label", "pod/edited", "version=2");
+            team.kubectl("label", "pod/edited", GROUP + "-", "version-");
+            assertThatThrownBy(() -> team.kubectl("label", "pod/edited", GROUP + "=edited"))
+                    .hasMessageContaining("failed calling webhook");
+        } finally {
+            webhook.restore();
+        }
+        Awaitility.await("the webhook answers again")
+                .ignoreExceptions()
+                .until(() ->
+                        team.kubectl("label", "pod/edited", GROUP + "=edited").contains("labeled"));
+    }
+
+    @Test
     void aGroupStaysWithItsPodsUntilTheyHaveEnded() {
         create("old", "stays", SHARED);
         team.kubectl("annotate", "pod/old", "--overwrite", CLUSTER + "=own");
@@ -144,7 +189,7 @@ class SharingIT {
         for (String pod : List.of("old", "new")) {
             team.kubectl("patch", "pod", pod, "--subresource=status", "-p", "{\"status\": {\"phase\": \"Failed\"}}");
         }
-        kubernetes.kubectl("-n", SYSTEM, "delete", "lease", "group." + team.name() + ".stays");
+        deleteClaim("stays");
         assertThat(clusterOf(create("moved", "stays", "own"))).isEqualTo("own");
     }
 
@@ -274,6 +319,10 @@ class SharingIT {
 
     private static String clusterOf(Pod pod) {
         return pod.getMetadata().getAnnotations().getOrDefault(CLUSTER, "");
+    }
+
+    private void deleteClaim(String group) {
+        kubernetes.kubectl("-n", SYSTEM, "delete", "lease", "group." + team.name() + "." + group, "--ignore-not-found");
     }
 
     private String claims() {
