@@ -2,6 +2,7 @@ package io.groupmembership.operator.injection.placement;
 
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseList;
@@ -127,19 +128,23 @@ public final class PlacementLeases {
                 : ofSidecars;
     }
 
+    /** Returns some of the group's pods, and an empty list only if none matches. */
     private List<Pod> listPods(String namespace, String group, String fieldSelector) {
-        return client
-                .pods()
-                .inNamespace(namespace)
-                .list(new ListOptionsBuilder()
-                        .withLabelSelector(MemberPod.GROUP_LABEL + "=" + group)
-                        .withFieldSelector(fieldSelector)
-                        .withLimit(MAX_PODS_READ)
-                        .build())
-                .getItems()
-                .stream()
-                .filter(pod -> !MemberPod.isRelabelled(pod))
-                .toList();
+        ListOptionsBuilder options = new ListOptionsBuilder()
+                .withLabelSelector(MemberPod.GROUP_LABEL + "=" + group)
+                .withFieldSelector(fieldSelector)
+                .withLimit(MAX_PODS_READ);
+        while (true) {
+            PodList page = client.pods().inNamespace(namespace).list(options.build());
+            List<Pod> pods = page.getItems().stream()
+                    .filter(pod -> !MemberPod.isRelabelled(pod))
+                    .toList();
+            String next = page.getMetadata().getContinue();
+            if (!pods.isEmpty() || next == null || next.isEmpty()) {
+                return pods;
+            }
+            options.withContinue(next);
+        }
     }
 
     private boolean write(Optional<Lease> before, String namespace, String group, Stream<ClusterKey> clusters) {

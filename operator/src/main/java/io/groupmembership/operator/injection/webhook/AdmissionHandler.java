@@ -137,7 +137,7 @@ final class AdmissionHandler {
      */
     private Optional<InjectionDecision> decide(Pod pod, Result.Known known, boolean isNew, boolean dryRun) {
         Optional<String> group =
-                MemberPod.group(pod).filter(name -> Names.groupProblem(name).isEmpty());
+                MemberPod.group(pod).filter(name -> Names.groupProblem(name).isEmpty() && !MemberPod.isRelabelled(pod));
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             GroupPlacement placement = group.map(
                             name -> lookup.placement(known.namespace().name(), name))

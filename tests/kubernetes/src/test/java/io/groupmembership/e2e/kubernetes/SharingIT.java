@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.groupmembership.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -149,8 +152,16 @@ class SharingIT {
     @Test
     void aSidecarOfAnotherGroupDoesNotOpenAGroupToItsCluster() {
         create("resident", "closed", "own");
-        create("visitor", "open", SHARED);
-        team.kubectl("label", "--overwrite", "pod/visitor", GROUP + "=closed");
+        // they fill the first page of the group's pods
+        IntStream.range(0, 100).forEach(i -> create("guest-" + i, "open", SHARED));
+        team.client()
+                .pods()
+                .inNamespace(team.name())
+                .withLabel(GROUP, "open")
+                .resources()
+                .forEach(pod -> pod.patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\": {\"labels\": {\"" + GROUP + "\": \"closed\"}}}"));
         deleteClaim("closed");
 
         assertThatThrownBy(() -> create("follower", "closed", SHARED))
