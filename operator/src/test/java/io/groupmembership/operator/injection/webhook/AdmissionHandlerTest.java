@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.zjsonpatch.JsonPatch;
+import io.groupmembership.operator.injection.annotations.MemberPod;
 import io.groupmembership.operator.settings.OperatorSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.junit.QuarkusTest;
@@ -99,6 +100,17 @@ class AdmissionHandlerTest {
 
         assertThat(response.path("allowed").asBoolean()).isTrue();
         assertThat(response.has("patch")).isFalse();
+    }
+
+    @Test
+    void aCopyOfARelabelledPodReservesNoClusterForTheGroupOfItsLabel() throws IOException {
+        JsonNode pod = pod("a-pod-of-nothing-but-a-label");
+        String group = pod.at("/metadata/labels").path(MemberPod.GROUP_LABEL).asText();
+        JsonNode copy = JsonPatch.apply(patch(ask(review(pod))), pod);
+        copy.withObject("/metadata/labels").put(MemberPod.GROUP_LABEL, "another");
+
+        assertThat(ask(review(copy)).path("allowed").asBoolean()).isTrue();
+        assertThat(directory.reservedGroups()).containsExactly(group);
     }
 
     @Test
