@@ -37,6 +37,7 @@ class PodStartSoak {
     private static final String RELEASED = "groupmembership/sidecar:0.6.0";
     private static final int ROUNDS = Integer.getInteger("gm.rounds", 5);
     private static final int PODS = 50;
+    private static final int ENDING_AT_ONCE = 5;
     private static final int JOBS = 20;
 
     private final Kubernetes kubernetes = Kubernetes.get();
@@ -72,6 +73,11 @@ class PodStartSoak {
         useSidecar(image);
         namespace.apply(Manifests.deployment("shop", "shop", 0));
         for (int pods = 1; pods <= PODS; pods++) {
+            namespace.kubectl("scale", "deployment/shop", "--replicas=" + pods);
+            namespace.awaitMembers("shop", pods);
+        }
+        // on two cores, ending all pods at once starves the API server, and the operator loses its Lease
+        for (int pods = PODS - ENDING_AT_ONCE; pods > 0; pods -= ENDING_AT_ONCE) {
             namespace.kubectl("scale", "deployment/shop", "--replicas=" + pods);
             namespace.awaitMembers("shop", pods);
         }
