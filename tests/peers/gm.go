@@ -28,6 +28,10 @@ const (
 type variant struct {
 	title                           string
 	secure, firstCompilerOnly, fast bool
+
+	// measuredWarm turns off the AOT cache's profiles. They make a cold node faster, but if CPU is scarce, Java then
+	// takes much longer to optimize the hot methods (JDK-8386852).
+	measuredWarm bool
 }
 
 type gmCluster struct {
@@ -54,12 +58,15 @@ func startGm(here *workspace, launcher string, kind variant) (*gmCluster, error)
 	if kind.fast {
 		up.Args = append(up.Args, "--fast")
 	}
-	level := "4"
+	options := "-XX:TieredStopAtLevel=4"
 	if kind.firstCompilerOnly {
-		level = "1"
+		options = "-XX:TieredStopAtLevel=1"
+	}
+	if kind.measuredWarm {
+		options += " -XX:-AOTReplayTraining"
 	}
 	// each node stands for a machine of its own
-	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS=-XX:TieredStopAtLevel="+level, "GM_MACHINE=${gm.node-id}")
+	up.Env = append(os.Environ(), "GM_NODE_JAVA_OPTIONS="+options, "GM_MACHINE=${gm.node-id}")
 	err := c.runUntilReady(up)
 	var trust *tls.Config
 	if err == nil && kind.secure {

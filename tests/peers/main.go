@@ -91,7 +91,7 @@ func parse(arguments []string) (settings, error) {
 	flags.BoolVar(&with.onlyCheck, "check", false, "only check the arguments")
 	flags.IntVar(&with.rounds, "rounds", 5, "the number of turns")
 	seconds := flags.Float64("seconds", 2, "the length of a turn")
-	warmUp := flags.Float64("warm-up", 400, "the most seconds of load before")
+	warmUp := flags.Float64("warm-up", 900, "the most seconds of load before")
 	// options may also follow a part
 	for err := flags.Parse(arguments); err != nil || flags.NArg() > 0; err = flags.Parse(flags.Args()[1:]) {
 		if err != nil {
@@ -141,11 +141,12 @@ func compare(with settings) error {
 	if err != nil {
 		return err
 	}
-	gm, err := startGm(here, with.gm, variant{title: "gm"})
+	speed := slices.Contains(with.parts, "speed")
+	gm, err := startGm(here, with.gm, variant{title: "gm", measuredWarm: speed})
 	if err != nil {
 		return err
 	}
-	if slices.Contains(with.parts, "speed") {
+	if speed {
 		err = compareSpeed(here, gm, etcd, zooKeeper, with)
 	} else {
 		err = warm(gm, with.warmUp)

@@ -18,7 +18,7 @@ func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with 
 	builds := []*gmCluster{gm}
 	all := []cluster{gm, etcd, zooKeeper}
 	if with.before != "" {
-		before, err := startGm(here, with.before, variant{title: "gm, before"})
+		before, err := startGm(here, with.before, variant{title: "gm, before", measuredWarm: true})
 		if err != nil {
 			return err
 		}
@@ -41,7 +41,11 @@ func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with 
 		}
 	}
 	fmt.Println("CPU: of all three nodes, for one operation. ÷: divided by this line's, the median of all rounds.")
-	for _, each := range []variant{{title: "gm"}, {title: "gm, C1", firstCompilerOnly: true}, {title: "gm, TLS", secure: true}} {
+	for _, each := range []variant{
+		{title: "gm"},
+		{title: "gm, C1", firstCompilerOnly: true, measuredWarm: true},
+		{title: "gm, TLS", secure: true, measuredWarm: true},
+	} {
 		if err := compareVariant(here, gm, each, with); err != nil {
 			return err
 		}
@@ -69,7 +73,7 @@ func compareVariant(here *workspace, gm *gmCluster, kind variant, with settings)
 		}
 		fmt.Printf("  %-18s %7.0f %4.0f %%\n", period+" ten seconds", found.perSecond, 100*found.perSecond/usual.perSecond)
 	}
-	if kind == gm.variant {
+	if !kind.measuredWarm {
 		return nil
 	}
 	if err := warm(started, with.warmUp); err != nil {
