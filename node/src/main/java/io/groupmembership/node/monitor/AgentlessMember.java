@@ -14,10 +14,8 @@ final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
 
     private final ProbeTarget probeTarget;
     private long acks;
-    /** The failures of the last ping, one for each address of the host; empty if it was answered. */
+    /** The newest failure at each address of the host, the oldest first; empty if the last ping was answered. */
     private final List<String> failures = new ArrayList<>();
-
-    private boolean allTried;
 
     AgentlessMember(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos, MonitorDriver driver) {
         super(member, lease, nowNanos, firstNanos, driver);
@@ -50,12 +48,11 @@ final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
      */
     @Override
     public void onFailed(String result) {
-        if (allTried) {
-            failures.clear();
-        }
         failures.add(address.target().map(at -> format(at) + ": ").orElse("") + result);
-        allTried = !address.tryNext();
-        if (!allTried) {
+        while (failures.size() > Math.max(1, address.host().addresses().size())) {
+            failures.removeFirst();
+        }
+        if (address.tryNext()) {
             boolean _ = context.agentlessProber().request(probeTarget, context.nowNanos(), intervalNanos());
         }
     }

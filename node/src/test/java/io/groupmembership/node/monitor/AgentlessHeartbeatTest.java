@@ -145,6 +145,24 @@ class AgentlessHeartbeatTest {
         }
     }
 
+    @Test
+    void aReportNamesAnAddressWhoseNextAttemptIsStillOpen() throws Exception {
+        // Given a name whose first address refuses at once, while the second takes its time
+        InetAddress first = InetAddress.ofLiteral("127.0.0.1");
+        InetAddress second = InetAddress.ofLiteral("127.0.0.2");
+        Tuning resolving = new Tuning(new SplittableRandom(1), name -> new InetAddress[] {first, second}, 8, 8);
+        try (DetectorFixture named = new DetectorFixture(resolving);
+                ServerSocket mute = new ServerSocket(0, 50, second)) {
+            int port = mute.getLocalPort();
+            // When
+            named.detector.monitor(member(1, HeartbeatMode.HTTP, "both.test:" + port));
+            // Then
+            assertThat(named.awaitReportOf(1).evidence().probes())
+                    .extracting(Evidence.Probe::result)
+                    .containsOnlyOnce("127.0.0.1:" + port + ": Connection refused", "127.0.0.2:" + port + ": no answer");
+        }
+    }
+
     /** An application logs a reset, and it would log one at each heartbeat. */
     @ParameterizedTest
     @CsvSource({"TCP, 0", "HTTP, 0", "HTTP, 500000"})
