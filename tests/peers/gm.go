@@ -29,9 +29,9 @@ type variant struct {
 	title                           string
 	secure, firstCompilerOnly, fast bool
 
-	// measuredWarm turns off the AOT cache's profiles. They make a cold node faster, but if CPU is scarce, Java then
+	// ignoresProfiles turns off the AOT cache's profiles. They make a cold node faster, but if CPU is scarce, Java then
 	// takes much longer to optimize the hot methods (JDK-8386852).
-	measuredWarm bool
+	ignoresProfiles bool
 }
 
 type gmCluster struct {
@@ -62,7 +62,7 @@ func startGm(here *workspace, launcher string, kind variant) (*gmCluster, error)
 	if kind.firstCompilerOnly {
 		options = "-XX:TieredStopAtLevel=1"
 	}
-	if kind.measuredWarm {
+	if kind.ignoresProfiles {
 		options += " -XX:-AOTReplayTraining"
 	}
 	// each node stands for a machine of its own

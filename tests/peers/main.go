@@ -142,7 +142,7 @@ func compare(with settings) error {
 		return err
 	}
 	speed := slices.Contains(with.parts, "speed")
-	gm, err := startGm(here, with.gm, variant{title: "gm", measuredWarm: speed})
+	gm, err := startGm(here, with.gm, variant{title: "gm", ignoresProfiles: speed})
 	if err != nil {
 		return err
 	}

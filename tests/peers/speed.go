@@ -18,7 +18,7 @@ func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with 
 	builds := []*gmCluster{gm}
 	all := []cluster{gm, etcd, zooKeeper}
 	if with.before != "" {
-		before, err := startGm(here, with.before, variant{title: "gm, before", measuredWarm: true})
+		before, err := startGm(here, with.before, variant{title: "gm, before", ignoresProfiles: true})
 		if err != nil {
 			return err
 		}
@@ -41,20 +41,22 @@ func compareSpeed(here *workspace, gm *gmCluster, etcd, zooKeeper cluster, with 
 		}
 	}
 	fmt.Println("CPU: of all three nodes, for one operation. ÷: divided by this line's, the median of all rounds.")
-	for _, each := range []variant{
-		{title: "gm"},
-		{title: "gm, C1", firstCompilerOnly: true, measuredWarm: true},
-		{title: "gm, TLS", secure: true, measuredWarm: true},
-	} {
-		if err := compareVariant(here, gm, each, with); err != nil {
+	likeSmallPod := variant{title: "gm, C1", firstCompilerOnly: true, ignoresProfiles: true}
+	for _, each := range []variant{{title: "gm"}, likeSmallPod} {
+		if err := compareCold(here, gm, each, with); err != nil {
+			return err
+		}
+	}
+	for _, each := range []variant{likeSmallPod, {title: "gm, TLS", secure: true, ignoresProfiles: true}} {
+		if err := compareWarm(here, gm, each, with); err != nil {
 			return err
 		}
 	}
 	return compareBatches(builds, with)
 }
 
-// compareVariant starts one more cluster, and compares it with the warm one: at once, and when it is warm too.
-func compareVariant(here *workspace, gm *gmCluster, kind variant, with settings) error {
+// compareCold starts one more cluster, and at once compares it with the warm one.
+func compareCold(here *workspace, gm *gmCluster, kind variant, with settings) error {
 	puts := load{put, many}
 	usual, err := puts.run(gm, 0, 5*time.Second)
 	if err != nil {
@@ -73,14 +75,21 @@ func compareVariant(here *workspace, gm *gmCluster, kind variant, with settings)
 		}
 		fmt.Printf("  %-18s %7.0f %4.0f %%\n", period+" ten seconds", found.perSecond, 100*found.perSecond/usual.perSecond)
 	}
-	if !kind.measuredWarm {
-		return nil
+	return nil
+}
+
+// compareWarm starts one more cluster, and compares it with the warm one when it is warm too.
+func compareWarm(here *workspace, gm *gmCluster, kind variant, with settings) error {
+	started, err := startGm(here, with.gm, kind)
+	if err != nil {
+		return err
 	}
+	defer started.up.stop()
 	if err := warm(started, with.warmUp); err != nil {
 		return err
 	}
 	printHeading()
-	for _, each := range []load{puts, {read, many}, {join, many}} {
+	for _, each := range []load{{put, many}, {read, many}, {join, many}} {
 		if err := takeTurns(each, []cluster{gm, started}, with); err != nil {
 			return err
 		}
