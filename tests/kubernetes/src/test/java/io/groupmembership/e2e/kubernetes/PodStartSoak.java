@@ -76,7 +76,7 @@ class PodStartSoak {
             namespace.kubectl("scale", "deployment/shop", "--replicas=" + pods);
             namespace.awaitMembers("shop", pods);
         }
-        // on two cores, ending all pods at once starves the API server, and the operator loses its Lease
+        // on two cores, the operator has lost its Lease while all these pods ended at once
         for (int pods = PODS - ENDING_AT_ONCE; pods > 0; pods -= ENDING_AT_ONCE) {
             namespace.kubectl("scale", "deployment/shop", "--replicas=" + pods);
             namespace.awaitMembers("shop", pods);
