@@ -14,7 +14,7 @@ final class AgentlessMember extends PingedMember implements ProbeTarget.Owner {
 
     private final ProbeTarget probeTarget;
     private long acks;
-    /** The newest failure at each address of the host, the oldest first; empty if the last ping was answered. */
+    /** The newest failures, as many as the host has addresses; empty if the last ping was answered. */
     private final List<String> failures = new ArrayList<>();
 
     AgentlessMember(MonitoredMember member, GrantedLease lease, long nowNanos, long firstNanos, MonitorDriver driver) {

@@ -38,6 +38,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class AgentlessHeartbeatTest {
+    /** Leaves a busy machine the time to try two addresses. */
+    private static final Duration LONG_INTERVAL = Duration.ofSeconds(1);
+
     private DetectorFixture fixture;
 
     @BeforeEach
@@ -129,9 +132,9 @@ class AgentlessHeartbeatTest {
                 String address = "both.test:" + port;
                 // When
                 named.detector.monitor(member(1, HeartbeatMode.TCP, address));
-                named.detector.probe(member(2, HeartbeatMode.TCP, address), "node-2");
-                // Then
                 named.awaitAcks(6);
+                named.detector.probe(member("payments", 2, HeartbeatMode.TCP, address, LONG_INTERVAL), "node-2");
+                // Then
                 await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(named.answers())
                                 .containsExactly(
@@ -153,13 +156,13 @@ class AgentlessHeartbeatTest {
         Tuning resolving = new Tuning(new SplittableRandom(1), name -> new InetAddress[] {first, second}, 8, 8);
         try (DetectorFixture named = new DetectorFixture(resolving);
                 ServerSocket mute = new ServerSocket(0, 50, second)) {
-            int port = mute.getLocalPort();
+            String port = ":" + mute.getLocalPort();
             // When
-            named.detector.monitor(member(1, HeartbeatMode.HTTP, "both.test:" + port));
+            named.detector.monitor(member("payments", 1, HeartbeatMode.HTTP, "both.test" + port, LONG_INTERVAL));
             // Then
             assertThat(named.awaitReportOf(1).evidence().probes())
                     .extracting(Evidence.Probe::result)
-                    .containsOnlyOnce("127.0.0.1:" + port + ": Connection refused", "127.0.0.2:" + port + ": no answer");
+                    .containsOnlyOnce("127.0.0.1" + port + ": Connection refused", "127.0.0.2" + port + ": no answer");
         }
     }
 
